@@ -73,7 +73,7 @@ final class FeedService {
     /** Most nodes have no remote listener, and need no thread for one. */
     private synchronized Loop loop() {
         if (loop == null) {
-            loop = groups.node().setup().runtime().newLoop("changes");
+            loop = groups.storage().setup.runtime().newLoop("changes");
         }
         return loop;
     }
@@ -106,7 +106,7 @@ final class FeedService {
     private FeedRights rights() {
         EpochHistory history = groups.history();
         if (rights == null || rights.epoch() != history.epoch()) {
-            rights = new FeedRights(groups.node().setup(), history);
+            rights = new FeedRights(groups.storage().setup, history);
         }
         return rights;
     }

@@ -13,6 +13,7 @@ import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.transport.Transport;
+import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import java.util.Collections;
 import java.util.List;
@@ -42,6 +43,11 @@ public record HostSetup(
         Signer signer,
         Verifier verifier,
         NodeFacts facts) {
+    /** Whether a piece of a snapshot, or an answer with old entries, is in transit from or to {@code node}. */
+    public boolean bulkInTransit(int node) {
+        return transport.inTransit(node, Lane.BULK);
+    }
+
     public Settings settings() {
         return epoch.settings();
     }

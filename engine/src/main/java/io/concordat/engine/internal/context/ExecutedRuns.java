@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * the same checksum. Confined to the applying loop.
  */
 public final class ExecutedRuns {
+    public final RecentEntries ofNode;
     /** Each is its own key, because one bundle can have several. */
     private final RecentEntries.Table<Run, Run> runs;
     /** By bundle. */
@@ -23,6 +24,7 @@ public final class ExecutedRuns {
     public record Run(Bytes session, long first, long end, long index, Hash bundle) {}
 
     public ExecutedRuns(RecentEntries ofNode) {
+        this.ofNode = ofNode;
         this.runs = ofNode.newTable();
         this.ofEarlierEpochs = ofNode.newTable();
     }

@@ -7,6 +7,7 @@ import io.concordat.engine.internal.change.epoch.EpochLinks;
 import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
 import io.concordat.runtime.internal.Logs;
+import io.concordat.transport.Transport;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -24,7 +25,8 @@ import org.slf4j.Logger;
 public final class FirstEpochPeers {
     private static final Logger LOG = Logs.of(FirstEpochPeers.class);
 
-    private final NodeParts node;
+    private final Transport transport;
+    private final PeerIncarnations incarnations;
     private final String group;
     private final @Nullable Fingerprint own;
 
@@ -34,8 +36,10 @@ public final class FirstEpochPeers {
     private final Set<Integer> reported = ConcurrentHashMap.newKeySet();
 
     /** {@code rules} is null if the group does not run in epoch 0 here. */
-    FirstEpochPeers(NodeParts node, String group, @Nullable ExecutionRules rules) {
-        this.node = node;
+    public FirstEpochPeers(
+            Transport transport, PeerIncarnations incarnations, String group, @Nullable ExecutionRules rules) {
+        this.transport = transport;
+        this.incarnations = incarnations;
         this.group = group;
         this.own = rules == null
                 ? null
@@ -47,7 +51,7 @@ public final class FirstEpochPeers {
 
     /** Before any frame of that connection. */
     public void connected(int peer, long incarnation) {
-        if (node.setup().transport().comparedSettings(peer)) {
+        if (transport.comparedSettings(peer)) {
             equal.put(peer, incarnation);
         }
     }
@@ -65,7 +69,7 @@ public final class FirstEpochPeers {
 
     public void received(int peer, Fingerprint theirs) {
         if (theirs.equals(own)) {
-            equal.put(peer, node.incarnations().incarnationOf(peer));
+            equal.put(peer, incarnations.incarnationOf(peer));
         } else if (own != null && reported.add(peer)) {
             LOG.warn(
                     "group {}: node {} has other limits, services or versions for epoch 0 than this node,"
@@ -78,8 +82,8 @@ public final class FirstEpochPeers {
     }
 
     /** Whether the running incarnation of {@code peer} has the rules of this node. */
-    boolean sharesRules(int peer) {
-        return sharesRules(peer, node.incarnations().incarnationOf(peer));
+    public boolean sharesRules(int peer) {
+        return sharesRules(peer, incarnations.incarnationOf(peer));
     }
 
     private boolean sharesRules(int peer, long incarnation) {

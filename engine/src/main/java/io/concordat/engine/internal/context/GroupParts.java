@@ -2,18 +2,11 @@ package io.concordat.engine.internal.context;
 
 import io.concordat.api.Condition;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.order.leading.LeaderMoves;
 import io.concordat.engine.internal.order.leading.Tenures;
-import io.concordat.engine.internal.state.store.StoreSpace;
 import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime.Loop;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of one group at one node that outlast its epochs. */
@@ -22,119 +15,58 @@ public final class GroupParts {
     private static final long STRAGGLERS_NANOS = 30_000_000_000L;
 
     public final NodeParts node;
-    public final int id;
-    public final String name;
-    public final RecordLog log;
-    public final Loop loop;
-    public final Conditions conditions = new Conditions();
-    public final GroupCounters counters = new GroupCounters();
+    public final GroupLoops loops;
+    public final GroupHealth health;
+    public final GroupStorage storage;
     public final PeerOutput peers;
-    public final KeptSnapshots snapshots;
-    public final KeptEpochs keptEpochs;
     public final FirstEpochPeers firstPeers;
-    public final StateStanding standing;
-    public final StoreSpace storeSpace;
     public final LocalReads localReads;
-    public final RepairPauses repairPauses = new RepairPauses();
     public final ExecutedRuns runs;
     public final Tenures tenures = new Tenures();
     public final LeaderMoves moves = new LeaderMoves();
 
-    /** Called after each change of role, term, leader or readiness. They must not block. */
-    public final List<Runnable> roleListeners = new CopyOnWriteArrayList<>();
-
-    private final Map<String, Loop> loops = new TreeMap<>();
-    private volatile boolean removed;
     private @Nullable Budget pending; // under this
 
     public GroupParts(NodeParts node, OpenedGroup opened, PeerOutput peers) {
+        int id = opened.definition().id();
+        String name = opened.definition().name();
+        HostSetup setup = node.setup;
         this.node = node;
-        this.id = opened.definition().id();
-        this.name = opened.definition().name();
-        this.log = opened.log().log();
-        this.loop = node.shared().protocolLoop(id, "group-" + name);
+        this.loops = new GroupLoops(node.loops, id, name);
         this.peers = peers;
-        this.runs = new ExecutedRuns(node.shared().recent);
-        this.standing = new StateStanding(node, id);
-        this.storeSpace = new StoreSpace(name);
-        this.localReads = new LocalReads(
-                loop("apply"),
-                node.readLoop(),
-                node.setup().runtime().clock(),
-                node.setup().limits());
-        this.firstPeers = new FirstEpochPeers(node, name, opened.firstRules());
-        this.snapshots =
-                new KeptSnapshots(node, opened, loop, (to, message) -> loop.execute(() -> peers.send(to, message)));
-        this.keptEpochs = new KeptEpochs(this, opened);
-        snapshots.store.importOn(task -> loop("store").execute(task));
-        snapshots.store.fetchWithin(node.shared().pieces);
-        snapshots.store.checkpoints().warnThrough(message -> conditions.warn(Condition.OTHER_LOG, message));
-        conditions.onReadinessChange(this::roleChanged);
-    }
-
-    /** As {@link io.concordat.engine.internal.state.snapshot.StoreCheckpoints#bytes}. Any thread. */
-    public long storeBytes() {
-        return snapshots.store.checkpoints().bytes();
-    }
-
-    /** Any thread. */
-    public boolean hasLargeStore() {
-        return node.epochs().isLargeStore(storeBytes());
-    }
-
-    /** For calls of the state machine: one loop for each purpose, made at its first use. */
-    public synchronized Loop loop(String purpose) {
-        return loops.computeIfAbsent(
-                purpose,
-                same -> removed
-                        ? node.setup().runtime().newPooledLoop(purpose)
-                        : node.shared().machineLoop(id, purpose + "-" + name));
+        this.runs = new ExecutedRuns(node.buffers.recent);
+        this.health = new GroupHealth(
+                name, new StateStanding(setup.disk(), loops.reading, id), node.storage.confirmed, this::fail);
+        this.localReads =
+                new LocalReads(loops.of("apply"), loops.reading, setup.runtime().clock(), setup.limits());
+        this.firstPeers = new FirstEpochPeers(setup.transport(), node.peers.incarnations, name, opened.firstRules());
+        KeptSnapshots snapshots = new KeptSnapshots(
+                setup,
+                opened,
+                loops.protocol,
+                (to, message) -> loops.protocol.execute(() -> peers.send(to, message)),
+                peer -> node.peers.peer(peer).transfers);
+        this.storage = new GroupStorage(node.storage, opened, snapshots);
+        storage.store.importOn(task -> loops.of("store").execute(task));
+        storage.store.checkpoints().warnThrough(message -> health.conditions.warn(Condition.OTHER_LOG, message));
     }
 
     /** The group was removed from the cluster. Its late tasks may fail from now on, and that does not stop the node. */
     public void markRemoved() {
-        removed = true;
-        node.shared().usage.removeGroup(id);
+        loops.markRemoved();
+        node.usage.removeGroup(storage.id);
     }
 
-    /** Gives the threads of a removed group back. Completes when the tasks that it has submitted have ended. */
-    public CompletableFuture<Void> releaseLoops() {
+    /** Gives the memory and the threads of a removed group back. Completes when its tasks have ended. */
+    public CompletableFuture<Void> release() {
         releasePending();
-        List<Loop> own;
-        synchronized (this) {
-            own = List.copyOf(loops.values());
-        }
-        CompletableFuture<Void> ended = CompletableFuture.allOf(Stream.concat(own.stream(), Stream.of(node.readLoop()))
-                .map(each -> CompletableFuture.runAsync(() -> {}, each))
-                .toArray(CompletableFuture[]::new));
-        own.forEach(node.setup().runtime()::release);
-        return ended;
-    }
-
-    /**
-     * Whether the group sleeps, and waits for turns. The first one only rests: it decides changes, and its own
-     * heartbeats cost no more than shared ones.
-     */
-    public boolean sleeps() {
-        return id != 0;
-    }
-
-    /**
-     * The delay of a periodic task, {@code periodNanos} at most. All groups that sleep choose the same moments, so a
-     * thread wakes once for all of them, and their messages to a peer leave together.
-     */
-    public long untilNext(long periodNanos) {
-        return sleeps() ? periodNanos - Math.floorMod(node.now(), periodNanos) : periodNanos;
-    }
-
-    public void roleChanged() {
-        roleListeners.forEach(Runnable::run);
+        return loops.release();
     }
 
     /** What this group may hold for clients in the epoch of {@code setup}. */
     public synchronized Budget pendingBudget(HostSetup setup) {
         releasePending();
-        pending = node.shared().pending(setup);
+        pending = node.buffers.pending(setup);
         return pending;
     }
 
@@ -143,7 +75,7 @@ public final class GroupParts {
         Budget old = pending;
         if (old != null) {
             Runnable release = () -> old.giveBack(old.taken());
-            Loop lasting = loop;
+            Loop lasting = loops.protocol;
             lasting.execute(() -> {
                 release.run();
                 lasting.schedule(STRAGGLERS_NANOS, release);
@@ -151,11 +83,10 @@ public final class GroupParts {
         }
     }
 
-    /** Stops the whole node. Any thread, any number of times. */
-    public void fail(String reason) {
+    private void fail(String reason) {
         peers.stop();
-        if (!removed) {
-            node.failed().accept("group " + name + ": " + reason);
+        if (!loops.isRemoved()) {
+            node.failed.accept("group " + health.name + ": " + reason);
         }
     }
 }

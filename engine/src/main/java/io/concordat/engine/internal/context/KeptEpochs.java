@@ -27,7 +27,7 @@ public final class KeptEpochs {
     /** A member that executes missed epochs may restart, which must not cost it the store that it has fetched. */
     private static final long RESTART_NANOS = 600_000_000_000L;
 
-    private final GroupParts parts;
+    private final GroupStorage storage;
     private final LogSizes sizes;
 
     /** The highest index that each member has reported. A restarted member has the earlier entries in its own log. */
@@ -67,19 +67,19 @@ public final class KeptEpochs {
         }
     }
 
-    KeptEpochs(GroupParts parts, OpenedGroup opened) {
-        this.parts = parts;
+    KeptEpochs(GroupStorage storage, OpenedGroup opened) {
+        this.storage = storage;
         this.sizes = opened.held().sizes();
         this.heldAfter = opened.held().after();
         this.logAfter = opened.log().boundary().index();
-        this.atStart = new Request(heldAfter, 0, parts.node.now());
+        this.atStart = new Request(heldAfter, 0, now());
         this.inheritedBytes = holdsAny() ? sizes.bytesAfter(heldAfter) : -1;
         this.neededAfter = holdsAny() ? heldAfter : NONE;
     }
 
     /** Any thread. */
     public void executed(LogEntry entry) {
-        long store = parts.storeBytes();
+        long store = storage.storeBytes();
         long perSample = store == 0 ? Long.MAX_VALUE : LargeStates.logWorthATransfer(store) / SAMPLES_PER_BUDGET;
         sizes.add(entry.index(), entry.size(), perSample);
     }
@@ -94,7 +94,7 @@ public final class KeptEpochs {
 
     public void asked(int member, long after) {
         if (after >= heldAfter) {
-            requests.put(member, new Request(after, boundary, parts.node.now()));
+            requests.put(member, new Request(after, boundary, now()));
         }
     }
 
@@ -120,7 +120,7 @@ public final class KeptEpochs {
      * @param endsEpoch whether that index ends an epoch, and the entries up to it are on the disk
      */
     public boolean logBeginsAfter(long index, boolean endsEpoch) {
-        boolean keeps = endsEpoch && parts.hasLargeStore();
+        boolean keeps = endsEpoch && storage.hasLargeStore();
         if (!keeps) {
             deleted(index);
         }
@@ -137,8 +137,8 @@ public final class KeptEpochs {
     public void review(EpochHistory entered) {
         Configuration charter = entered.configuration();
         boundary = entered.boundary(entered.epoch()).index();
-        neededAfter = charter != null && heldAfter < boundary && parts.hasLargeStore()
-                ? oldestNeed(entered.roster(), LogBudget.of(parts, charter.settings()))
+        neededAfter = charter != null && heldAfter < boundary && storage.hasLargeStore()
+                ? oldestNeed(entered.roster(), LogBudget.of(storage, charter.settings()))
                 : NONE;
         // Whole epochs only, because a member that restarts asks for the entries of its epoch again.
         long upTo = neededAfter >= logAfter
@@ -147,18 +147,18 @@ public final class KeptEpochs {
         if (upTo > heldAfter) {
             long first = heldAfter + 1;
             beingDeleted.add(first);
-            parts.node.writer().discard(parts.log, upTo, () -> beingDeleted.remove(first));
+            storage.writer.discard(storage.log, upTo, () -> beingDeleted.remove(first));
             deleted(upTo);
         }
     }
 
     private long oldestNeed(Roster roster, LogBudget budget) {
-        long now = parts.node.now();
+        long now = now();
         requests.values().removeIf(request -> request.hasExpired(now));
         long needed = NONE;
         for (ClusterMember member : roster.members()) {
             long position = positions.getOrDefault(member.node(), atStart.after());
-            if (member.node() == parts.node.setup().self() || position > boundary) {
+            if (member.node() == storage.node.setup.self() || position > boundary) {
                 continue;
             }
             Request request = requests.get(member.node());
@@ -172,12 +172,16 @@ public final class KeptEpochs {
             if (!atStart.hasExpired(now) && inheritedBytes >= (member.voter() ? budget.forAbsentVoter() : 0)) {
                 needed = Math.min(needed, within(budget.forTransfer(), position));
             }
-            needed = Math.min(needed, within(budget.forTransfer(), parts.snapshots.server.fetchedBy(member.node())));
+            needed = Math.min(needed, within(budget.forTransfer(), storage.snapshots.server.fetchedBy(member.node())));
         }
         return needed <= boundary ? needed : NONE;
     }
 
     private long within(long budgetBytes, long after) {
         return after >= heldAfter && sizes.bytesAfter(after) < budgetBytes ? after : NONE;
+    }
+
+    private long now() {
+        return storage.node.setup.runtime().clock().monotonicNanos();
     }
 }

@@ -9,12 +9,12 @@ import io.concordat.runtime.internal.LargeStates;
  *
  * @param usualBytes what the log may hold without any absence
  */
-public record LogBudget(GroupParts parts, long usualBytes) {
+public record LogBudget(GroupStorage storage, long usualBytes) {
     /** For an absent voter. A log in segments takes heap for each entry. */
     public static final long MOST_ENTRIES = 2_000_000;
 
-    public static LogBudget of(GroupParts parts, Settings settings) {
-        return new LogBudget(parts, usualBytes(settings));
+    public static LogBudget of(GroupStorage storage, Settings settings) {
+        return new LogBudget(storage, usualBytes(settings));
     }
 
     public static long usualBytes(Settings settings) {
@@ -22,11 +22,11 @@ public record LogBudget(GroupParts parts, long usualBytes) {
     }
 
     public long forAbsentVoter() {
-        return withinRoom(LargeStates.logWorthATransfer(parts.storeBytes()));
+        return withinRoom(LargeStates.logWorthATransfer(storage.storeBytes()));
     }
 
     long forTransfer() {
-        return withinRoom(LargeStates.logDuringATransfer(parts.storeBytes()));
+        return withinRoom(LargeStates.logDuringATransfer(storage.storeBytes()));
     }
 
     private long withinRoom(long bytes) {
@@ -38,8 +38,8 @@ public record LogBudget(GroupParts parts, long usualBytes) {
      * leaves free, because deleted entries give their space back only later.
      */
     private long room() {
-        long free = Math.min(
-                parts.node.shared().freeBytes, parts.storeSpace.spareBytes().orElse(Long.MAX_VALUE));
-        return free - 2 * parts.node.setup().disk().reserveBytes() - usualBytes;
+        long free =
+                Math.min(storage.node.freeBytes, storage.storeSpace.spareBytes().orElse(Long.MAX_VALUE));
+        return free - 2 * storage.node.setup.disk().reserveBytes() - usualBytes;
     }
 }

@@ -1,70 +1,56 @@
 package io.concordat.engine.internal.context;
 
-import io.concordat.change.Configuration;
-import io.concordat.change.internal.EpochHistory;
-import io.concordat.crypto.Signer;
-import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.EpochHost;
-import io.concordat.engine.internal.change.epoch.FixedEpoch;
-import io.concordat.engine.internal.log.LogWriter;
-import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.transport.Transport.Lane;
+import io.concordat.engine.internal.execution.readers.ReaderPool;
+import io.concordat.engine.internal.execution.usage.NodeUsage;
+import io.concordat.engine.internal.order.clocks.ClusterClock;
+import io.concordat.engine.internal.order.leading.MoveSlots;
+import io.concordat.runtime.HostRuntime;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/**
- * What the groups of a node share.
- *
- * @param setup for the parts that are the same in all epochs
- * @param readLoop for reading logs; it never calls users' code
- * @param failed stops the whole node; any thread, any number of times
- */
-public record NodeParts(
-        HostSetup setup,
-        EpochHost epochs,
-        LogWriter writer,
-        Loop readLoop,
-        PeerIncarnations incarnations,
-        SharedByGroups shared,
-        ConfirmedStates confirmed,
-        Consumer<String> failed) {
-    /** Whether this node can leave epoch 0. */
-    public boolean changes() {
-        return !(epochs instanceof FixedEpoch);
+/** What the groups of a node share. */
+public final class NodeParts {
+    /** For the parts that are the same in all epochs. */
+    public final HostSetup setup;
+
+    public final EpochHost epochs;
+    public final NodeStorage storage;
+    public final NodeLoops loops;
+    public final NodePeers peers;
+    public final NodeCrypto crypto;
+    public final NodeBuffers buffers;
+    public final ReaderPool readers;
+    public final NodeUsage usage;
+    public final ClusterClock clock;
+    public final MoveSlots moveSlots = new MoveSlots();
+    /** Stops the whole node; any thread, any number of times. */
+    public final Consumer<String> failed;
+
+    /** @param whole the newest setup with all groups, as that of group 0 */
+    public NodeParts(
+            NodeStorage storage,
+            NodeLoops loops,
+            HostSetup whole,
+            PeerIncarnations incarnations,
+            Consumer<String> failed) {
+        HostRuntime runtime = whole.runtime();
+        this.setup = storage.setup;
+        this.epochs = storage.epochs;
+        this.storage = storage;
+        this.loops = loops;
+        this.peers = new NodePeers(whole, incarnations, loops.inlineTime);
+        this.crypto = new NodeCrypto(setup, epochs);
+        this.buffers = new NodeBuffers(whole);
+        this.readers = new ReaderPool(runtime, whole.facts().queriesAtOnce());
+        this.usage = whole.facts().usage();
+        this.clock = new ClusterClock(whole.self(), runtime.clock());
+        this.failed = failed;
     }
 
-    /** The newest one of the whole cluster that this node has verified; null in epoch 0. */
-    public @Nullable Configuration newestConfiguration() {
-        return changes() ? epochs.known().configuration() : null;
-    }
-
-    public CryptoCounters counters() {
-        return shared.counters;
-    }
-
-    public Verifier verifier() {
-        return counters().counting(setup.verifier());
-    }
-
-    public InlineTime inlineTime() {
-        return shared.inlineTime;
-    }
-
-    /** Whether a piece of a snapshot, or an answer with old entries, is in transit from or to {@code node}. */
-    public boolean bulkInTransit(int node) {
-        return setup.transport().inTransit(node, Lane.BULK);
-    }
-
-    public long now() {
-        return setup.runtime().clock().monotonicNanos();
-    }
-
-    /** This node's signer in {@code epoch}, or in the one before if it has just left; null if it has none. */
-    public @Nullable Signer signer(EpochHistory history, long epoch) {
-        Signer signer = history.memberAround(epoch, setup.self())
-                .map(own -> epochs.signer(own.key()))
-                .orElse(null);
-        return signer == null ? null : counters().counting(signer);
+    /** Takes over the limits of {@code whole}, which is a setup with all groups. */
+    public void follow(HostSetup whole) {
+        buffers.divide(whole);
+        peers.resize(whole);
     }
 }

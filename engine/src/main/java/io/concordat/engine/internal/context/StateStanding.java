@@ -11,6 +11,7 @@ import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.engine.internal.log.disk.SnapshotFolder;
 import io.concordat.engine.internal.state.snapshot.SmallFiles;
+import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.Invariant;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
@@ -34,7 +35,8 @@ public final class StateStanding {
     private static final int MOST_BYTES = 512;
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final NodeParts node;
+    private final Disk disk;
+    private final Loop readLoop;
     private final int group;
     private volatile Facts facts;
     private volatile Facts stored;
@@ -75,13 +77,14 @@ public final class StateStanding {
     }
 
     /** Blocks. */
-    StateStanding(NodeParts node, int group) {
-        this.node = node;
+    public StateStanding(Disk disk, Loop readLoop, int group) {
+        this.disk = disk;
+        this.readLoop = readLoop;
         this.group = group;
-        this.stored = read(node.setup().disk(), group);
+        this.stored = read(disk, group);
         this.facts = stored;
         try {
-            this.storedRepair = readRepair(node.setup().disk().snapshots(group));
+            this.storedRepair = readRepair(disk.snapshots(group));
         } catch (IOException | MalformedException e) {
             this.facts = unreadable(group, REPAIR_FILE, e, stored);
         }
@@ -267,7 +270,7 @@ public final class StateStanding {
     /** Writes the file if it is outdated. Called regularly, so a failed write is repeated. */
     public void store() {
         if (!facts.equals(stored) || repairedAt != storedRepair) {
-            node.readLoop().execute(this::write);
+            readLoop.execute(this::write);
         }
     }
 
@@ -275,7 +278,7 @@ public final class StateStanding {
         Facts now = facts;
         long repair = repairedAt;
         try {
-            SnapshotFolder folder = node.setup().disk().snapshots(group);
+            SnapshotFolder folder = disk.snapshots(group);
             // In this order, a member that starts as confirmed also knows of its repair.
             if (repair != storedRepair) {
                 SmallFiles.replace(folder, REPAIR_FILE, encodeRepair(repair));

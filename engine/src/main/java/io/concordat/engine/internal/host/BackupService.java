@@ -43,13 +43,13 @@ record BackupService(HostedGroups groups, Bytes key) {
     private CompletableFuture<Bytes> snapshots(int number, Bytes session) throws StartRefused {
         GroupHost group = group(number);
         Replica replica = group.current.get();
-        if (!group.parts.standing.allows(Use.SHARE)) {
+        if (!group.health.standing.allows(Use.SHARE)) {
             throw new StartRefused(
                     ErrorCode.SNAPSHOT_REFUSED,
                     "its state differs from that of other members, and no quorum has confirmed it");
         }
-        List<StoredSnapshots.Stored> stored = group.parts.snapshots.store.manifests().stream()
-                .filter(each -> group.parts.standing.vouchesFor(each.index()))
+        List<StoredSnapshots.Stored> stored = group.storage.store.manifests().stream()
+                .filter(each -> group.health.standing.vouchesFor(each.index()))
                 .limit(StoredSnapshots.MAX_SNAPSHOTS)
                 .map(each -> new StoredSnapshots.Stored(
                         each.id(),
@@ -64,17 +64,17 @@ record BackupService(HostedGroups groups, Bytes key) {
         } else {
             replica.applier.indexWith(session, seen::complete);
             // A replica that leaves its epoch drops what waits.
-            group.parts.loop.execute(() -> group.parts.loop.schedule(GIVE_UP_NANOS, () -> seen.complete(0L)));
+            group.loops.protocol.execute(() -> group.loops.protocol.schedule(GIVE_UP_NANOS, () -> seen.complete(0L)));
         }
         return seen.thenApply(index -> new StoredSnapshots(index, stored).encode());
     }
 
     private CompletableFuture<Bytes> piece(int number, SnapshotId id, int piece) throws StartRefused {
-        if (!group(number).parts.standing.vouchesFor(id.index())) {
+        if (!group(number).health.standing.vouchesFor(id.index())) {
             throw new StartRefused(
                     ErrorCode.SNAPSHOT_REFUSED, "the state of this member has differed from that of a quorum");
         }
-        Bytes content = group(number).parts.snapshots.server.pieceOfBackup(id, piece);
+        Bytes content = group(number).storage.snapshots.server.pieceOfBackup(id, piece);
         if (content == null) {
             throw new StartRefused(
                     ErrorCode.SNAPSHOT_REFUSED, "this piece of the snapshot is missing or damaged on this node");

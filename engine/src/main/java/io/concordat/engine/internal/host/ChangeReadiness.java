@@ -17,7 +17,9 @@ import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.approval.ChangeConsent;
 import io.concordat.engine.internal.change.group.GroupHost;
-import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.engine.internal.context.NodeCrypto;
+import io.concordat.engine.internal.context.NodeStorage;
+import io.concordat.engine.internal.context.PeerIncarnations;
 import io.concordat.engine.internal.order.replica.Replica;
 import io.concordat.engine.internal.state.snapshot.DamagedStateException;
 import io.concordat.error.ErrorCode;
@@ -40,13 +42,17 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
     private static final List<String> CAUSES = List.of(Condition.JOINING, Condition.MACHINE_BLOCKED);
 
     private final HostedGroups groups;
-    private final NodeParts node;
+    private final NodeStorage node;
+    private final NodeCrypto crypto;
+    private final PeerIncarnations incarnations;
     private final SharedTrials<MachineTrial.Subject> trials;
 
-    ChangeReadiness(HostedGroups groups) {
+    ChangeReadiness(HostedGroups groups, NodeCrypto crypto, PeerIncarnations incarnations) {
         this.groups = groups;
-        this.node = groups.node();
-        this.trials = new SharedTrials<>(node.readLoop(), node.setup().runtime().clock());
+        this.node = groups.storage();
+        this.crypto = crypto;
+        this.incarnations = incarnations;
+        this.trials = new SharedTrials<>(node.readLoop, node.setup.runtime().clock());
     }
 
     NodeReport report() {
@@ -60,38 +66,37 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
             Replica replica = group.current.get();
             String waiting = waiting(group, present);
             progress.put(
-                    group.parts.id,
+                    group.id,
                     replica == null
                             ? new NodeReport.Progress(-1, false, 0, waiting)
                             : new NodeReport.Progress(
                                     Charters.named(
                                             present,
-                                            group.parts.id,
-                                            replica.context.history().epoch()),
+                                            group.id,
+                                            replica.epoch.history().epoch()),
                                     replica.settled(),
                                     replica.applier.applied(),
                                     waiting));
-            group.parts
+            group.health
                     .counters
                     .failures
                     .misuse()
-                    .map(seen ->
-                            new Objection(group.parts.id, seen.version(), Revisions.REFUSED_MISUSE, seen.mistake()))
+                    .map(seen -> new Objection(group.id, seen.version(), Revisions.REFUSED_MISUSE, seen.mistake()))
                     .filter(objection -> objection.revision() > present.revision())
                     .ifPresent(objections::add);
-            uses.put(group.parts.id, replica == null ? GroupUse.NONE : replica.applier.gauges.room.use());
-            if (replica != null && group.parts.id == 0) {
+            uses.put(group.id, replica == null ? GroupUse.NONE : replica.applier.gauges.room.use());
+            if (replica != null && group.id == 0) {
                 clusterNanos = replica.applier.gauges.clusterNanos();
                 copyFloor = replica.applier.copyFloor().floor();
             }
         }
         return new NodeReport(
-                node.setup().self(),
+                node.setup.self(),
                 present,
                 clusterNanos,
-                node.epochs().abilities(),
+                node.epochs.abilities(),
                 progress,
-                node.epochs().memory(uses),
+                node.epochs.memory(uses),
                 objections,
                 copyFloor);
     }
@@ -115,7 +120,7 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
     private boolean hasFollowed(GroupHost group, Configuration present) {
         Replica replica = group.current.get();
         return replica != null
-                && replica.context.history().epoch() == present.epochOf(group.parts.id)
+                && replica.epoch.history().epoch() == present.epochOf(group.id)
                 && replica.settled()
                 && !replica.applier.hasEnded()
                 && groups.history().epoch() == present.epoch();
@@ -152,7 +157,7 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
 
         for (GroupHost group : staying(next)) {
             // A group without a handover need not be healthy, or one broken tenant would stop all changes.
-            if (!Charters.concerns(next, group.parts.id) && hasFollowed(group, present)) {
+            if (!Charters.concerns(next, group.id) && hasFollowed(group, present)) {
                 continue;
             }
             requireUndamaged(group);
@@ -172,14 +177,13 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
         requireStatesFit(
                 present,
                 staying(next).stream()
-                        .filter(group -> Charters.concerns(next, group.parts.id))
+                        .filter(group -> Charters.concerns(next, group.id))
                         .toList(),
                 setup);
-        Signer signer = Objects.requireNonNull(node.signer(groups.history(), present.epoch()), "its key is missing");
+        Signer signer = Objects.requireNonNull(crypto.signer(groups.history(), present.epoch()), "its key is missing");
         MachineTrial trial = new MachineTrial(groups, present, next, setup);
         return trials.join(trial.subject(), trial::run)
-                .thenCompose(done -> node.writer()
-                        .incarnationForReady(groups.logs(), node.incarnations().newestAtPeers()))
+                .thenCompose(done -> node.writer.incarnationForReady(groups.logs(), incarnations.newestAtPeers()))
                 .thenApply(incarnation -> proposal.sign(signer, setup.cluster(), setup.self(), incarnation));
     }
 
@@ -193,21 +197,18 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
 
     /** A group that is broken can still be removed. */
     private List<GroupHost> staying(Configuration next) {
-        return groups.all().stream()
-                .filter(group -> !next.hasRemoved(group.parts.id))
-                .toList();
+        return groups.all().stream().filter(group -> !next.hasRemoved(group.id)).toList();
     }
 
     private HostSetup checked(Configuration next) throws StartRefused {
-        if (next.revision() > node.epochs().abilities().revision()) {
+        if (next.revision() > node.epochs.abilities().revision()) {
             throw new StartRefused(ErrorCode.WRONG_VERSION, "its release has no engine revision " + next.revision());
         }
-        node.epochs().check(next);
+        node.epochs.check(next);
         // Charters differ from the whole in the same ways, so one of them is tried.
-        node.epochs()
-                .setup(next.charterOf(
-                        next.groups().get(next.groups().size() - 1).id()));
-        HostSetup setup = node.epochs().setup(next);
+        node.epochs.setup(
+                next.charterOf(next.groups().get(next.groups().size() - 1).id()));
+        HostSetup setup = node.epochs.setup(next);
         setup.protocol().check(setup.genesis(), setup.settings(), setup.limits());
         String tooLarge = FrameLimits.of(setup.limits(), next.roster().members().size())
                 .violationAfter(FrameLimits.of(
@@ -233,7 +234,7 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
     private void requireStatesFit(Configuration present, List<GroupHost> staying, HostSetup next) throws StartRefused {
         for (GroupHost group : staying) {
             Replica replica = group.current.get();
-            long bound = next.epoch().limitsOf(group.parts.id).state();
+            long bound = next.epoch().limitsOf(group.id).state();
             long used = replica == null ? 0 : replica.applier.gauges.stateBytes();
             if (used > bound
                     && bound < GroupLimits.of(present.settings(), group.name()).state()) {

@@ -40,11 +40,11 @@ public final class ClockExchange {
     private volatile boolean stopped;
 
     /** @param loop one whose tasks never block */
-    public ClockExchange(HostedGroups groups, Loop loop) {
+    public ClockExchange(HostedGroups groups, PeerIncarnations peers, ClusterClock clock, Loop loop) {
         this.groups = groups;
-        this.setup = groups.node().setup();
-        this.peers = groups.node().incarnations();
-        this.clock = groups.node().shared().clock;
+        this.setup = groups.storage().setup;
+        this.peers = peers;
+        this.clock = clock;
         this.context = new GroupContext(setup.cluster(), ClockMessage.GROUP, 0);
         this.loop = loop;
     }

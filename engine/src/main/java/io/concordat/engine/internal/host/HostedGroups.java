@@ -9,11 +9,12 @@ import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.EpochHost;
 import io.concordat.engine.internal.change.group.GroupHost;
 import io.concordat.engine.internal.change.group.NoReplica;
+import io.concordat.engine.internal.context.NodeLoops;
 import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.engine.internal.context.NodeStorage;
 import io.concordat.engine.internal.context.OpenedGroup;
 import io.concordat.engine.internal.context.PeerIncarnations;
 import io.concordat.engine.internal.context.ReplicaStart;
-import io.concordat.engine.internal.context.SharedByGroups;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog;
@@ -25,7 +26,6 @@ import io.concordat.error.StartRefused;
 import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.runtime.HostRuntime;
-import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.SideBySide;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
@@ -71,17 +71,16 @@ public final class HostedGroups {
         this.node = node;
         this.idle = idle;
         this.opener = opener;
-        this.removed = new RemovedGroups(node);
-        this.handovers = new HandoverQueue(Math.max(1, node.epochs().electionTurns() / WEIGHT_OF_A_HANDOVER));
-        this.newest = node.setup();
+        this.removed = new RemovedGroups(node.storage);
+        this.handovers = new HandoverQueue(Math.max(1, node.epochs.electionTurns() / WEIGHT_OF_A_HANDOVER));
+        this.newest = node.setup;
         EpochHistory stored = opened.get(0).known();
-        EpochHistory beside = node.epochs().known();
+        EpochHistory beside = node.epochs.known();
         this.decided = beside.epoch() > stored.epoch() && beside.configuration() != null ? beside : stored;
-        this.configuration =
-                Objects.requireNonNullElse(stored.configuration(), node.epochs().first());
-        node.incarnations().follow(decided);
+        this.configuration = Objects.requireNonNullElse(stored.configuration(), node.epochs.first());
+        node.peers.incarnations.follow(decided);
         if (stored.epoch() > beside.epoch()) {
-            node.epochs().learned(stored);
+            node.epochs.learned(stored);
         }
         opened.forEach(group -> groups.put(group.definition().id(), new GroupHost(node, idle, group, owner)));
         queueHandovers();
@@ -108,21 +107,11 @@ public final class HostedGroups {
         // The log of group 0 may be ahead of the files from which the setup was made.
         HostSetup whole =
                 main != null && main.history().epoch() > setup.genesis().epoch() ? main.setup() : setup;
-        Loop readLoop = runtime.newLoop("log-read");
-        LogWriter writer = new LogWriter(runtime.newLoop("log"), setup.disk(), runtime.clock(), epochs::raiseFormat);
+        NodeLoops loops = new NodeLoops(runtime);
+        NodeStorage storage = new NodeStorage(setup, epochs, opener.confirmed, loops.reading);
+        NodeParts node = new NodeParts(storage, loops, whole, incarnations, failed);
         return new HostedGroups(
-                new NodeParts(
-                        setup,
-                        epochs,
-                        writer,
-                        readLoop,
-                        incarnations,
-                        new SharedByGroups(whole),
-                        opener.confirmed,
-                        failed),
-                new IdleGroups(setup, incarnations, epochs.electionTurns()),
-                opener,
-                opened);
+                node, new IdleGroups(setup, incarnations, node.buffers, epochs.electionTurns()), opener, opened);
     }
 
     public void start() {
@@ -132,6 +121,14 @@ public final class HostedGroups {
 
     public NodeParts node() {
         return node;
+    }
+
+    public NodeStorage storage() {
+        return node.storage;
+    }
+
+    private long now() {
+        return node.setup.runtime().clock().monotonicNanos();
     }
 
     public SharedHeartbeats heartbeats() {
@@ -161,7 +158,7 @@ public final class HostedGroups {
     }
 
     public List<RecordLog> logs() {
-        return groups.values().stream().map(group -> group.parts.log).toList();
+        return groups.values().stream().map(group -> group.storage.log).toList();
     }
 
     /** The newest history of group 0 that has its configuration. */
@@ -182,7 +179,7 @@ public final class HostedGroups {
     public void learn(EpochUpdate update) {
         GroupHost deciding = groups.get(0);
         if (deciding != null
-                && node.changes()
+                && node.epochs.changes()
                 && (!update.certificates().isEmpty() || update.configuration() != null)) {
             deciding.learn(update);
         }
@@ -190,15 +187,15 @@ public final class HostedGroups {
 
     /** Stores the start in the latest hello of a peer, and heeds its proof that this node's disk was rolled back. */
     public void examine(int peer) {
-        PeerHello theirs = node.incarnations().helloOf(peer);
+        PeerHello theirs = node.peers.incarnations.helloOf(peer);
         if (theirs == null) {
             return;
         }
-        Watermark.PeerIncarnation met = node.incarnations().met(peer, theirs);
+        Watermark.PeerIncarnation met = node.peers.incarnations.met(peer, theirs);
         if (met != null) {
-            logs().forEach(log -> node.writer().peerStarted(log, met));
+            logs().forEach(log -> node.storage.writer.peerStarted(log, met));
         }
-        String rollback = node.incarnations().rolledBack(peer, theirs.seen());
+        String rollback = node.peers.incarnations.rolledBack(peer, theirs.seen());
         if (rollback != null) {
             groups.values().forEach(group -> group.rolledBack(rollback));
         }
@@ -212,7 +209,7 @@ public final class HostedGroups {
     /** A store may have its own volume, whose lack of space holds up only the groups on it. May block. */
     void checkStoreSpace(long reserve) {
         for (GroupHost group : groups.values()) {
-            if (group.parts.storeSpace.check(reserve)) {
+            if (group.storage.storeSpace.check(reserve)) {
                 group.diskSpace(diskFull);
             }
         }
@@ -232,12 +229,13 @@ public final class HostedGroups {
         Configuration known = newestKnown();
         String name = known.group(frame.group()).map(GroupDefinition::name).orElse("");
         if (known.hasRemoved(frame.group())) {
-            NoReplica.answerForRemoved(client, frame, node, known.epoch());
+            NoReplica.answerForRemoved(client, frame, node.setup, known.epoch());
         } else if (!name.isEmpty() || (!known.types().isEmpty() && frame.group() > known.lastGroup())) {
             NoReplica.answer(
                     client,
                     frame,
-                    () -> NoReplica.status(node, name, new TreeMap<>(Map.of(Condition.JOINING, NoReplica.WAITS))));
+                    () -> NoReplica.status(
+                            node.setup, name, new TreeMap<>(Map.of(Condition.JOINING, NoReplica.WAITS))));
         } else {
             return false;
         }
@@ -245,7 +243,7 @@ public final class HostedGroups {
     }
 
     private Configuration newestKnown() {
-        return Objects.requireNonNullElse(decided.configuration(), node.epochs().first());
+        return Objects.requireNonNullElse(decided.configuration(), node.epochs.first());
     }
 
     /** Takes {@code history} as the newest one, and stops the groups that it has removed. */
@@ -253,8 +251,8 @@ public final class HostedGroups {
         Configuration before = newestKnown();
         decided = history;
         for (GroupHost group : closed ? List.<GroupHost>of() : groups.values()) {
-            if (hasRemoved(group.parts.id)) {
-                groups.remove(group.parts.id);
+            if (hasRemoved(group.id)) {
+                groups.remove(group.id);
                 removed.stop(group, before, history.epoch());
             }
         }
@@ -263,16 +261,16 @@ public final class HostedGroups {
 
     private boolean isBehind(GroupHost group) {
         EpochHistory entered = group.entry.entered();
-        return entered == null || entered.epoch() < newestKnown().epochOf(group.parts.id);
+        return entered == null || entered.epoch() < newestKnown().epochOf(group.id);
     }
 
     private void queueHandovers() {
         handovers.begin(
                 groups.values().stream()
-                        .filter(group -> group.parts.id != 0 && group.entry.entered() != null && isBehind(group))
-                        .map(group -> group.parts.id)
+                        .filter(group -> group.id != 0 && group.entry.entered() != null && isBehind(group))
+                        .map(group -> group.id)
                         .toList(),
-                node.now());
+                now());
     }
 
     /**
@@ -283,8 +281,7 @@ public final class HostedGroups {
         for (int id : List.copyOf(opener.ahead.keySet())) {
             Configuration last = hasRemoved(id) ? opener.ahead.remove(id) : null;
             if (last != null) {
-                removed.discard(
-                        id, last, opener.forErasure(id, node.incarnations().starts()));
+                removed.discard(id, last, opener.forErasure(id, node.peers.incarnations.starts()));
             }
         }
         Configuration with = Objects.requireNonNull(next.configuration());
@@ -295,12 +292,12 @@ public final class HostedGroups {
         // Creating a group's files waits for several syncs.
         List<CompletableFuture<Void>> recorded = SideBySide.map(
                 added,
-                node.epochs().openingThreads(),
+                node.epochs.openingThreads(),
                 group -> add(
                         opener.unbegun(
                                 group,
                                 next.forGroup(group.id(), group.since()),
-                                node.incarnations().starts(),
+                                node.peers.incarnations.starts(),
                                 !stateLost),
                         with));
         CompletableFuture<Void> unused = CompletableFuture.allOf(recorded.toArray(CompletableFuture[]::new))
@@ -320,22 +317,20 @@ public final class HostedGroups {
         groups.put(opened.definition().id(), group);
         group.diskSpace(diskFull);
         RecordLog log = opened.log().log();
-        node.writer()
-                .submit(
-                        log,
-                        new LogWrite(log.nextIoSeq(), EpochRecords.deleteAll(), HardState.INITIAL, null),
-                        new LogWriter.Listener() {
-                            @Override
-                            public void written(long ioSeq) {
-                                recorded.complete(null);
-                            }
+        node.storage.writer.submit(
+                log,
+                new LogWrite(log.nextIoSeq(), EpochRecords.deleteAll(), HardState.INITIAL, null),
+                new LogWriter.Listener() {
+                    @Override
+                    public void written(long ioSeq) {
+                        recorded.complete(null);
+                    }
 
-                            @Override
-                            public void failed(long ioSeq, String reason) {
-                                group.parts.fail(
-                                        "its first write failed: " + reason + "; check the disk before a restart");
-                            }
-                        });
+                    @Override
+                    public void failed(long ioSeq, String reason) {
+                        group.health.fail("its first write failed: " + reason + "; check the disk before a restart");
+                    }
+                });
         return recorded;
     }
 
@@ -349,22 +344,22 @@ public final class HostedGroups {
         public void learned(EpochHistory history) {
             if (history.group() == 0 && history.epoch() > decided.epoch()) {
                 decide(history);
-                node.incarnations().follow(history);
+                node.peers.incarnations.follow(history);
                 // A node that was away or wiped is greeted under keys that it learns of only now.
                 history.roster().members().forEach(member -> examine(member.node()));
-                node.epochs().learned(history);
+                node.epochs.learned(history);
                 groups.values().stream().filter(HostedGroups.this::isBehind).forEach(GroupHost::wake);
             }
         }
 
         @Override
         public boolean admits(int group) {
-            return handovers.admits(group, node.now());
+            return handovers.admits(group, now());
         }
 
         @Override
         public void entered(int group, long epoch) {
-            int next = epoch == newestKnown().epochOf(group) ? handovers.entered(group, node.now()) : 0;
+            int next = epoch == newestKnown().epochOf(group) ? handovers.entered(group, now()) : 0;
             GroupHost admitted = next == 0 ? null : groups.get(next);
             if (admitted != null) {
                 admitted.wake();
@@ -375,23 +370,23 @@ public final class HostedGroups {
         public void prepare(EpochHistory next, boolean stateLost, Consumer<HostSetup> then) {
             // The pool may be busy with the snapshots of other groups, so it gets only what may wait for the disk.
             boolean writes = next.group() == 0 || configuration.epoch() == 0;
-            Executor executor = writes ? node.setup().runtime().pool() : Runnable::run;
+            Executor executor = writes ? node.setup.runtime().pool() : Runnable::run;
             executor.execute(() -> {
                 try {
-                    HostSetup setup = node.epochs().setup(Objects.requireNonNull(next.configuration()));
+                    HostSetup setup = node.epochs.setup(Objects.requireNonNull(next.configuration()));
                     if (writes) {
-                        node.epochs().raiseFormat();
+                        node.epochs.raiseFormat();
                     }
                     if (next.group() == 0) {
                         newest = setup;
-                        node.shared().divide(setup);
+                        node.follow(setup);
                         groups.values().forEach(GroupHost::sharesChanged);
                         addGroups(next, stateLost, () -> then.accept(setup));
                     } else {
                         then.accept(setup);
                     }
                 } catch (StartRefused | IOException | RuntimeException e) {
-                    node.failed().accept("the node cannot enter epoch " + next.epoch() + ": " + e.getMessage());
+                    node.failed.accept("the node cannot enter epoch " + next.epoch() + ": " + e.getMessage());
                 }
             });
         }
@@ -409,24 +404,24 @@ public final class HostedGroups {
                     configuration = now;
                     removed.entered(now);
                     for (GroupHost group : groups.values()) {
-                        if (now.group(group.parts.id).isPresent()) {
+                        if (now.group(group.id).isPresent()) {
                             CompletableFuture<Void> unused =
                                     removed.storeFree(group.name()).thenRun(group::start);
                         }
                     }
-                    node.epochs().entered(now);
+                    node.epochs.entered(now);
                 }
                 if (now.epoch() > settled
-                        && groups.values().stream().allMatch(group -> settledIn(group, now.epochOf(group.parts.id)))) {
+                        && groups.values().stream().allMatch(group -> settledIn(group, now.epochOf(group.id)))) {
                     settled = now.epoch();
-                    node.epochs().settled(now);
+                    node.epochs.settled(now);
                 }
             }
         }
 
         private static boolean settledIn(GroupHost group, long epoch) {
             Replica replica = group.current.get();
-            return replica != null && replica.context.history().epoch() == epoch && replica.settled();
+            return replica != null && replica.epoch.history().epoch() == epoch && replica.settled();
         }
     }
 }

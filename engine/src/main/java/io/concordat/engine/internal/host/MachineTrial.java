@@ -98,7 +98,7 @@ final class MachineTrial {
 
     /** Everything that touches a store before a group has claimed it runs here. */
     private Loop storeLoop() {
-        return Objects.requireNonNull(groups.get(0)).parts.loop("trial");
+        return Objects.requireNonNull(groups.get(0)).loops.of("trial");
     }
 
     private CompletableFuture<Void> runEach(List<GroupDefinition> all) {
@@ -183,9 +183,9 @@ final class MachineTrial {
                 // Commands continue during the trial, so the store is frozen together with the heap.
                 View stored = before == null || group.equals(before)
                         ? null
-                        : replica.context.store().checkpoints().freezeWorking();
+                        : host.storage.store.checkpoints().freezeWorking();
                 // On the loop that hashes, a long trial would hold up the checkpoints of PBFT.
-                Loop loop = getsStore ? storeLoop() : replica.context.parts().loop("trial");
+                Loop loop = getsStore ? storeLoop() : host.loops.of("trial");
                 loop.execute(() -> {
                     StartRefused refusal = attempt(group, () -> {
                         try (stored) {
@@ -259,7 +259,7 @@ final class MachineTrial {
             GroupDefinition group, boolean changed, Replica replica, FrozenGroup frozen, @Nullable View stored)
             throws IOException {
         MachineSource machines = machines(group, StoreKeeper.NONE);
-        StoreCheckpoints checkpoints = replica.context.store().checkpoints();
+        StoreCheckpoints checkpoints = replica.checkpoints();
         DurableStore store = group.services().isEmpty() || checkpoints.inUse() ? machines.store() : null;
         if (store != null || checkpoints.inUse()) {
             checkpoints.requireContinuation(store);
@@ -277,7 +277,7 @@ final class MachineTrial {
             if (changed && !machines.isOneObject()) {
                 String running = MachineSource.version(
                         group.name(),
-                        ReplicaStart.group(replica.context.setup(), group.id()).machines());
+                        ReplicaStart.group(replica.epoch.setup(), group.id()).machines());
                 opened.tryFloor(next.floorOf(group), running);
             }
         }

@@ -32,7 +32,7 @@ record PurgeRequest(int group, long index) {
         if (applied < index) {
             return PurgeReport.of(PurgeState.BEHIND);
         }
-        SnapshotStore snapshots = host.parts.snapshots.store;
+        SnapshotStore snapshots = host.storage.store;
         if (!snapshots.purge(index, applied)) {
             return new PurgeReport(PurgeState.RUNNING, "writes or fetches a snapshot", snapshots.draftProgress());
         }
@@ -42,7 +42,7 @@ record PurgeRequest(int group, long index) {
             return PurgeReport.of(
                     checkpoints.inUse() ? PurgeState.UNSUPPORTED : check ? ofHeap(snapshots) : PurgeState.DONE);
         }
-        long reserve = groups.node().setup().disk().reserveBytes();
+        long reserve = groups.storage().setup.disk().reserveBytes();
         StorePurge purge = store.purges();
         if (!purge.reach(index, applied, reserve)) {
             return new PurgeReport(PurgeState.RUNNING, "rewrites its store", store.purgeProgress());

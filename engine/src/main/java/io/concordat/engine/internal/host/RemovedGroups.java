@@ -3,8 +3,7 @@ package io.concordat.engine.internal.host;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.engine.internal.change.group.GroupHost;
-import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.engine.internal.context.NodeStorage;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
@@ -25,7 +24,7 @@ import org.slf4j.Logger;
 final class RemovedGroups {
     private static final Logger LOG = Logs.of(RemovedGroups.class);
 
-    private final NodeParts node;
+    private final NodeStorage node;
     private final GroupEraser eraser;
 
     // All under this.
@@ -37,26 +36,24 @@ final class RemovedGroups {
     /** {@code due} is completed when group 0 has entered an epoch without it. */
     private record Leaving(int id, String name, CompletableFuture<Void> due, CompletableFuture<Void> erased) {}
 
-    RemovedGroups(NodeParts node) {
+    RemovedGroups(NodeStorage node) {
         this.node = node;
-        this.eraser = new GroupEraser(node.setup(), node.epochs());
+        this.eraser = new GroupEraser(node.setup, node.epochs);
     }
 
     /** {@code group} is part of {@code last}, and not of {@code epoch}. */
     synchronized void stop(GroupHost group, Configuration last, long epoch) {
         LOG.info("group {}: it was removed from the cluster, and this node deletes its data", group.name());
-        GroupParts parts = group.parts;
         add(
-                parts.id,
+                group.id,
                 last,
                 group.remove(epoch),
-                then -> parts.loop.execute(() -> node.writer().erase(parts.log, then)));
+                then -> group.loops.protocol.execute(() -> node.writer.erase(group.storage.log, then)));
     }
 
     /** For a group that this run has not started. {@code last}: see {@link GroupEraser#lastWith}. */
     synchronized void discard(int id, Configuration last, RecordLog log) {
-        add(id, last, CompletableFuture.completedFuture(null), then -> node.writer()
-                .erase(log, then));
+        add(id, last, CompletableFuture.completedFuture(null), then -> node.writer.erase(log, then));
     }
 
     private void add(int id, Configuration last, CompletableFuture<Void> stopped, Consumer<Runnable> erasesLog) {
@@ -75,7 +72,7 @@ final class RemovedGroups {
 
     private Loop loop() {
         if (loop == null) {
-            loop = node.setup().runtime().newPooledLoop("erase");
+            loop = node.setup.runtime().newPooledLoop("erase");
         }
         return loop;
     }

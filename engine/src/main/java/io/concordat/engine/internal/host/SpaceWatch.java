@@ -48,7 +48,7 @@ public final class SpaceWatch {
         boolean now = full;
         try {
             now = disk.shortOfSpace();
-            groups.node().shared().freeBytes = disk.freeBytes();
+            groups.storage().freeBytes = disk.freeBytes();
         } catch (IOException | RuntimeException e) {
             LOG.debug("the file system does not report its free space", e);
         }

@@ -50,7 +50,7 @@ public final class StateSaving {
     /** How long the step may take if it begins now. Saving reads a whole state, however little of it has changed. */
     public static long allowedNanos(HostedGroups groups) {
         return ReplaySettings.saveNanos(
-                groups.node().setup().settings(),
+                groups.storage().setup.settings(),
                 byUrgency(groups).stream()
                         .flatMap(StateSaving::replica)
                         .mapToLong(each -> each.applier.debt.largeBytes())
@@ -63,7 +63,7 @@ public final class StateSaving {
 
     /** Any thread; never blocks. {@code then} runs once, on the read loop. */
     public static void run(HostedGroups groups, Runnable then) {
-        Loop loop = groups.node().readLoop();
+        Loop loop = groups.storage().readLoop;
         loop.execute(() -> new StateSaving(loop).begin(groups, then));
     }
 
@@ -81,7 +81,7 @@ public final class StateSaving {
             then.run();
         });
         groups.all().stream().flatMap(StateSaving::replica).forEach(each -> each.applier.replay.recordConfirmed());
-        groups.node().confirmed().flush(() -> loop.execute(this::finished));
+        groups.storage().confirmed.flush(() -> loop.execute(this::finished));
         for (int i = 0; i < AT_A_TIME; i++) {
             next();
         }
@@ -94,7 +94,7 @@ public final class StateSaving {
     private static List<GroupHost> byUrgency(HostedGroups groups) {
         return Stream.<Predicate<GroupHost>>of(
                         group -> replica(group).anyMatch(each -> each.applier.machineHasFailed()),
-                        group -> !groups.node().epochs().isBuiltIn(group.parts.id),
+                        group -> !groups.storage().epochs.isBuiltIn(group.id),
                         group -> replica(group).anyMatch(Replica::owesLongReplay))
                 .flatMap(urgent -> groups.all().stream().filter(urgent))
                 .distinct()

@@ -67,8 +67,7 @@ final class TrialStores {
     void open(GroupDefinition group, MachineSource machines, @Nullable Replica running)
             throws IOException, StartRefused {
         DurableStore store = machines.storeOfProposed();
-        StoreCheckpoints keeper =
-                running == null ? trialCheckpoints() : running.context.store().checkpoints();
+        StoreCheckpoints keeper = running == null ? trialCheckpoints() : running.checkpoints();
         if (store == null || keeper.runsOn(store)) {
             return;
         }
@@ -84,7 +83,7 @@ final class TrialStores {
                     "Give each group its own store: host it with Concordat.onDisk, or pass its own name to"
                             + " RocksDbStores.");
         }
-        groups.node().epochs().checkNewStore(group.name());
+        groups.storage().epochs.checkNewStore(group.name());
         if (keyed != null) {
             requireRoom(group, keyed, onDisk ? roomWith(running == null ? 0 : running.applier.gauges.stateBytes()) : 0);
         }

@@ -118,4 +118,14 @@ public interface EpochHost {
 
     /** All groups have executed an entry that a quorum of this epoch has committed: removed members are not needed. */
     default void settled(Configuration configuration) {}
+
+    /** Whether this node can leave epoch 0. */
+    default boolean changes() {
+        return true;
+    }
+
+    /** The newest one of the whole cluster that this node has verified; null in epoch 0. */
+    default @Nullable Configuration newestConfiguration() {
+        return changes() ? known().configuration() : null;
+    }
 }

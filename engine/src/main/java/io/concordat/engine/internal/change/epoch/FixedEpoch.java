@@ -70,4 +70,9 @@ public final class FixedEpoch implements EpochHost {
 
     @Override
     public void learned(EpochHistory history) {}
+
+    @Override
+    public boolean changes() {
+        return false;
+    }
 }

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.change.group;
 
-import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.context.GroupHealth;
 import io.concordat.engine.internal.order.replica.Replica;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
@@ -21,7 +22,8 @@ public final class CurrentReplica {
 
     private static final int BYTES_OF_A_TASK = 128;
 
-    private final GroupParts parts;
+    private final HostSetup local;
+    private final GroupHealth health;
     private volatile @Nullable Replica replica;
     private volatile boolean switching;
     private volatile boolean diskFull;
@@ -32,8 +34,9 @@ public final class CurrentReplica {
     private List<Consumer<Replica>> waiting = new ArrayList<>(); // under this
     private long waitingBytes; // under this
 
-    CurrentReplica(GroupParts parts) {
-        this.parts = parts;
+    CurrentReplica(HostSetup local, GroupHealth health) {
+        this.local = local;
+        this.health = health;
     }
 
     public @Nullable Replica get() {
@@ -79,7 +82,7 @@ public final class CurrentReplica {
     void retired(Replica old) {
         retiredAt = old.applier.applied();
         replica = null;
-        parts.roleChanged();
+        health.roleChanged();
     }
 
     /** On the group's loop. */
@@ -91,7 +94,7 @@ public final class CurrentReplica {
         for (List<Consumer<Replica>> tasks = takeWaiting(); !tasks.isEmpty(); tasks = takeWaiting()) {
             tasks.forEach(task -> task.accept(next));
         }
-        parts.roleChanged();
+        health.roleChanged();
     }
 
     /** Later frames must not overtake those that wait, so the switch ends only when none is left. */
@@ -112,9 +115,9 @@ public final class CurrentReplica {
     StatusReply status() {
         Replica now = replica;
         return now == null
-                ? NoReplica.status(parts.node, parts.name, parts.conditions.all()).toBuilder()
+                ? NoReplica.status(local, health.name, health.conditions.all()).toBuilder()
                         .setAppliedIndex(retiredAt)
-                        .putAllWarnings(parts.conditions.warnings())
+                        .putAllWarnings(health.conditions.warnings())
                         .build()
                 : now.metrics();
     }

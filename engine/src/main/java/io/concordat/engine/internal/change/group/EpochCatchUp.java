@@ -10,6 +10,7 @@ import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.BaseFetch;
 import io.concordat.engine.internal.change.epoch.EntrySnapshot;
+import io.concordat.engine.internal.change.epoch.EpochHost;
 import io.concordat.engine.internal.change.epoch.EpochLinks;
 import io.concordat.engine.internal.change.epoch.LaterOffers;
 import io.concordat.engine.internal.change.epoch.TailFetch;
@@ -17,7 +18,12 @@ import io.concordat.engine.internal.change.group.CatchUpWay.RollingForward;
 import io.concordat.engine.internal.change.group.CatchUpWay.Tail;
 import io.concordat.engine.internal.change.group.CatchUpWay.Transfer;
 import io.concordat.engine.internal.change.group.CatchUpWay.WritingFirst;
-import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.FirstEpochPeers;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupLoops;
+import io.concordat.engine.internal.context.GroupStorage;
+import io.concordat.engine.internal.context.NodeBuffers;
+import io.concordat.engine.internal.context.NodeCrypto;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.order.replica.Replica;
 import io.concordat.engine.internal.state.snapshot.Manifest;
@@ -44,7 +50,15 @@ import org.jspecify.annotations.Nullable;
  * fetches it. {@link CatchUpWay} names these ways. Confined to the group's loop.
  */
 final class EpochCatchUp {
-    private final GroupParts parts;
+    private final HostSetup local;
+    private final NodeCrypto crypto;
+    private final GroupLoops loops;
+    private final RollForwardRules rules;
+    private final NodeBuffers buffers;
+    private final GroupHealth health;
+    private final GroupStorage storage;
+    private final EpochHost epochs;
+    private final FirstEpochPeers firstPeers;
     private final CurrentReplica current;
     private final EpochEntry entry;
     private final EpochLinks links;
@@ -56,31 +70,45 @@ final class EpochCatchUp {
     /** No source had the tail that leads to the goal, so it is not requested again. */
     private boolean tailFailed;
 
+    record Parts(
+            HostSetup local,
+            NodeCrypto crypto,
+            NodeBuffers buffers,
+            GroupLoops loops,
+            GroupHealth health,
+            RollForwardRules rules) {}
+
     /** {@code post} runs a task on the loop, from any thread. */
-    EpochCatchUp(
-            GroupParts parts, CurrentReplica current, EpochEntry entry, EpochLinks links, Consumer<Runnable> post) {
-        this.parts = parts;
+    EpochCatchUp(CurrentReplica current, EpochEntry entry, EpochLinks links, Consumer<Runnable> post, Parts parts) {
+        this.local = parts.local();
+        this.crypto = parts.crypto();
+        this.loops = parts.loops();
+        this.rules = parts.rules();
+        this.buffers = parts.buffers();
+        this.health = parts.health();
+        this.storage = parts.rules().storage();
+        this.epochs = parts.rules().epochs();
+        this.firstPeers = parts.rules().firstPeers();
         this.current = current;
         this.entry = entry;
         this.links = links;
         this.post = post;
-        this.choice = new RollForwardChoice(parts);
+        this.choice = new RollForwardChoice(rules, loops);
     }
 
     /** At the rate of the newest epoch: the one with which the node has started may have been taken back. */
     private SnapshotFetch.Context fetching(EpochHistory known) {
-        HostRuntime runtime = parts.node.setup().runtime();
+        HostRuntime runtime = local.runtime();
         Settings agreed = Objects.requireNonNull(known.configuration()).settings();
         return new SnapshotFetch.Context(
-                parts.name,
+                storage.name,
                 runtime.clock(),
                 runtime.pool(),
-                parts.loop,
+                loops.protocol,
                 post,
                 (to, message) -> post.accept(() -> links.send(to, message)),
-                TransferQueue.rate(
-                        LocalOverrides.beside(agreed, parts.node.setup().settings())),
-                parts.node::bulkInTransit);
+                TransferQueue.rate(LocalOverrides.beside(agreed, local.settings())),
+                local::bulkInTransit);
     }
 
     /** Takes the next step towards {@code known}, which has its configuration. {@code informant} is asked first. */
@@ -94,8 +122,8 @@ final class EpochCatchUp {
         LogTail boundary = known.boundary(known.epoch());
         // A state that differs must not become the base of the next epoch.
         boolean next = replica != null
-                && !parts.standing.needsRepair()
-                && replica.context.history().epoch() == known.previous(known.epoch());
+                && !health.standing.needsRepair()
+                && replica.epoch.history().epoch() == known.previous(known.epoch());
         boolean arrived = next && replica != null && replica.handed().index() >= boundary.index();
         // The old replica runs on while a roll-forward waits for entries. After a restart of all voters, none may come.
         if (arrived && way instanceof RollingForward rolling && rolling.run().isFetching()) {
@@ -115,9 +143,7 @@ final class EpochCatchUp {
         }
         if (!next || replica == null) {
             forgetTail();
-        } else if (way.tail() == null
-                && !tailFailed
-                && (known.epoch() > 1 || parts.firstPeers.endedUnderOwnRules(known))) {
+        } else if (way.tail() == null && !tailFailed && (known.epoch() > 1 || firstPeers.endedUnderOwnRules(known))) {
             beginTail(known, replica, informant);
         }
         if (!continuesTail() && isMember(known)) {
@@ -132,7 +158,7 @@ final class EpochCatchUp {
         TailFetch fetch = new TailFetch(
                 known.into(known.epoch()).handover(),
                 replica.handed(),
-                replica.context.shares().cacheBytes() / 2,
+                buffers.shares().cacheBytes() / 2,
                 sources,
                 links);
         way = way.begin(new Tail(fetch, entries -> {
@@ -147,7 +173,7 @@ final class EpochCatchUp {
         if (tail == null) {
             return false;
         }
-        tail.fetch().tick(parts.node.now(), parts.node::bulkInTransit);
+        tail.fetch().tick(loops.now(), local::bulkInTransit);
         tailFailed = tail.fetch().failed();
         if (tailFailed) {
             way = way.end(tail);
@@ -161,7 +187,7 @@ final class EpochCatchUp {
     }
 
     private boolean isMember(EpochHistory known) {
-        return known.roster().member(parts.node.setup().self()).isPresent();
+        return known.roster().member(local.self()).isPresent();
     }
 
     /** A roll-forward may use the store, so nothing else happens until it has ended. */
@@ -207,7 +233,7 @@ final class EpochCatchUp {
 
     private void replaceState(EpochHistory known, @Nullable Replica replica) {
         BaseFetch base = base();
-        if (base == null && replica != null && outlasts(replica.storeTransfer(), replica.context.history(), known)) {
+        if (base == null && replica != null && outlasts(replica.storeTransfer(), replica.epoch.history(), known)) {
             return;
         }
         RollForwardStart start = null;
@@ -224,7 +250,9 @@ final class EpochCatchUp {
         } else {
             abandonBase();
             findStore(known);
-            way = way.begin(new RollingForward(new RollForward(parts, entry, links, start, new FromRollForward())));
+            RollForwardState state = new RollForwardState(rules, health, crypto.verifier);
+            RollForward.Parts parts = new RollForward.Parts(rules, loops, state, local, entry, links);
+            way = way.begin(new RollingForward(new RollForward(start, new FromRollForward(), parts)));
             continuesRollForward(known);
         }
     }
@@ -235,15 +263,15 @@ final class EpochCatchUp {
      */
     private void removeOvertaken(EpochHistory known) {
         EpochHistory entered = entry.entered();
-        parts.snapshots.store.manifests().stream()
-                .filter(each -> parts.node.epochs().isLargeStore(each.storeBytes()))
+        storage.store.manifests().stream()
+                .filter(each -> storage.isLargeStore(each.storeBytes()))
                 .filter(each -> entered == null || known.epochAt(each.index() + 1) > entered.epoch())
                 .filter(each -> each.index() < known.boundary(known.epoch()).index())
-                .forEach(parts.snapshots::removeUnmarked);
+                .forEach(storage.snapshots::removeUnmarked);
     }
 
     private void joining(EpochHistory known, String step) {
-        parts.conditions.raise(Condition.JOINING, "the cluster is in epoch " + known.epoch() + "; " + step);
+        health.conditions.raise(Condition.JOINING, "the cluster is in epoch " + known.epoch() + "; " + step);
     }
 
     /** After a failure, as on a full disk, the next step tries again. */
@@ -252,9 +280,9 @@ final class EpochCatchUp {
             return;
         }
         way = way.begin(new WritingFirst());
-        parts.node.setup().runtime().pool().execute(() -> {
+        local.runtime().pool().execute(() -> {
             try {
-                EntrySnapshot written = FirstSnapshot.write(parts.snapshots.store, first);
+                EntrySnapshot written = FirstSnapshot.write(storage.store, first);
                 post.accept(() -> {
                     if (goal != null && goal.epoch() == first.epoch()) {
                         abandon();
@@ -264,7 +292,7 @@ final class EpochCatchUp {
             } catch (IOException e) {
                 post.accept(() -> {
                     way = way.end(new WritingFirst());
-                    parts.conditions.raise(
+                    health.conditions.raise(
                             Condition.JOINING, "its first snapshot cannot be written: " + e.getMessage());
                 });
             }
@@ -272,9 +300,9 @@ final class EpochCatchUp {
     }
 
     private void findStore(EpochHistory known) {
-        parts.snapshots.store.checkpoints().findWith(() -> {
+        storage.store.checkpoints().findWith(() -> {
             Configuration newest = Objects.requireNonNull(known.configuration());
-            return ReplicaStart.store(parts.node.epochs().setup(newest), parts.id);
+            return ReplicaStart.store(epochs.setup(newest), storage.id);
         });
     }
 
@@ -283,7 +311,7 @@ final class EpochCatchUp {
         if (base == null) {
             findStore(known);
             LaterOffers later = new LaterOffers(known, (snapshot, proof) -> proved(known, snapshot, proof));
-            base = new BaseFetch(later, links, fetching(known), parts.snapshots.store, mark -> fetched(known, mark));
+            base = new BaseFetch(later, links, fetching(known), storage.store, mark -> fetched(known, mark));
             way = way.begin(new Transfer(base));
         }
         base.tick();
@@ -307,12 +335,12 @@ final class EpochCatchUp {
 
     private List<RecordOp.Put> proved(EpochHistory known, SnapshotId snapshot, Bytes proof) throws MalformedException {
         try {
-            HostSetup setup = parts.node.epochs().setup(Objects.requireNonNull(known.configuration()));
-            ProofContext keys = new ProofContext(
-                    known.context(known.epoch()), setup.genesis(), parts.node.verifier(), setup.limits());
+            HostSetup setup = epochs.setup(Objects.requireNonNull(known.configuration()));
+            ProofContext keys =
+                    new ProofContext(known.context(known.epoch()), setup.genesis(), crypto.verifier, setup.limits());
             return setup.protocol().proofs().beginAfter(keys, snapshot, proof);
         } catch (StartRefused e) {
-            parts.fail("it cannot run epoch " + known.epoch() + ": " + e.getMessage());
+            health.fail("it cannot run epoch " + known.epoch() + ": " + e.getMessage());
             throw new MalformedException("the proof cannot be checked here", e);
         }
     }
@@ -321,7 +349,7 @@ final class EpochCatchUp {
         abandonBase();
         abandonRollForward();
         way = new CatchUpWay.Undecided();
-        choice = new RollForwardChoice(parts);
+        choice = new RollForwardChoice(rules, loops);
         tailFailed = false;
         goal = null;
     }
@@ -349,7 +377,7 @@ final class EpochCatchUp {
     }
 
     void received(int from, Message message) {
-        way.received(from, message, parts.node.now());
+        way.received(from, message, loops.now());
     }
 
     private final class FromRollForward implements RollForward.Owner {

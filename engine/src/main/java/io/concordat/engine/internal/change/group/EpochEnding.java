@@ -14,6 +14,7 @@ import io.concordat.engine.internal.change.epoch.EpochExchange;
 import io.concordat.engine.internal.change.epoch.EpochLinks;
 import io.concordat.engine.internal.change.epoch.EpochMessage;
 import io.concordat.engine.internal.change.epoch.HandoverSignatures;
+import io.concordat.engine.internal.context.NodeCrypto;
 import io.concordat.engine.internal.order.replica.Replica;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EpochEnding {
     private final Replica replica;
+    private final NodeCrypto crypto;
     private final EpochLinks links;
     private final EpochExchange exchange;
     private final HandoverSignatures signatures;
@@ -33,27 +35,28 @@ final class EpochEnding {
     /** {@code signature} is null at a learner. */
     private record Own(Handover handover, Configuration next, @Nullable Bytes signature) {}
 
-    EpochEnding(Replica replica, EpochLinks links, EpochExchange exchange) {
+    EpochEnding(Replica replica, NodeCrypto crypto, EpochLinks links, EpochExchange exchange) {
         this.replica = replica;
+        this.crypto = crypto;
         this.links = links;
         this.exchange = exchange;
-        this.signatures = new HandoverSignatures(replica.context.history().roster(), replica.context.verifier(), links);
+        this.signatures = new HandoverSignatures(replica.epoch.history().roster(), crypto.verifier, links);
     }
 
     private long epoch() {
-        return replica.context.history().epoch();
+        return replica.epoch.history().epoch();
     }
 
     /** Whether this replica waits for a certificate. {@code decided}: the newest history of group 0. */
     boolean underWay(EpochHistory decided) {
         Configuration newest = decided.configuration();
-        boolean behind = newest != null && newest.epochOf(replica.context.groupId()) > epoch();
+        boolean behind = newest != null && newest.epochOf(replica.epoch.groupId()) > epoch();
         return exchange.known().epoch() == epoch() && (own != null || behind);
     }
 
     private boolean adopts(EpochHistory decided) {
         Configuration newest = decided.configuration();
-        int group = replica.context.groupId();
+        int group = replica.epoch.groupId();
         return group != 0 && newest != null && Charters.ends(newest, group, epoch());
     }
 
@@ -67,34 +70,31 @@ final class EpochEnding {
         signatures.forgive();
         if (own != null) {
             send(own);
-        } else if (replica.context.votes() && adopts(decided)) {
+        } else if (replica.epoch.votes() && adopts(decided)) {
             adoption = adoption == null ? adoption(decided) : adoption;
             replica.submit(adoption);
         }
     }
 
     private Bundle adoption(EpochHistory decided) {
-        Signer signer = replica.context.setup().signer();
+        Signer signer = replica.epoch.setup().signer();
         Bytes change = new Change.Adoption(
                         decided.into(decided.epoch()), Objects.requireNonNull(decided.configuration()))
                 .encode();
         Bundle.Identity from = new Bundle.Identity(
                 decided.cluster(),
-                replica.context.groupId(),
+                replica.epoch.groupId(),
                 Hash.of(change).bytes().slice(0, 16),
                 signer.publicKey());
-        return Bundle.change(from, change, replica.context.setup().signing() ? signer::sign : header -> Bytes.EMPTY);
+        return Bundle.change(from, change, replica.epoch.setup().signing() ? signer::sign : header -> Bytes.EMPTY);
     }
 
     /** The replica has executed the last entry of the epoch, and has synced it. */
     void synced(Handover handover, Configuration next) {
         Bytes signature = null;
-        if (replica.context.votes()) {
-            signature = replica.context
-                    .counters()
-                    .counting(replica.context.setup().signer())
-                    .sign(handover.signedBytes());
-            signatures.add(replica.context.self(), signature);
+        if (replica.epoch.votes()) {
+            signature = crypto.counting(replica.epoch.setup().signer()).sign(handover.signedBytes());
+            signatures.add(replica.epoch.self(), signature);
         }
         own = new Own(handover, next, signature);
         send(own);
@@ -120,7 +120,7 @@ final class EpochEnding {
         if (ended != null && exchange.known().epoch() == epoch()) {
             HandoverCertificate certificate = signatures.certificate(ended.handover());
             if (certificate != null) {
-                exchange.certified(certificate, ended.next(), replica.context.now());
+                exchange.certified(certificate, ended.next(), replica.epoch.now());
             }
         }
     }

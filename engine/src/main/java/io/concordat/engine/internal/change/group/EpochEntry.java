@@ -8,7 +8,8 @@ import io.concordat.change.internal.LeaderOrder;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.EntrySnapshot;
 import io.concordat.engine.internal.context.EndedState;
-import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupStorage;
 import io.concordat.engine.internal.context.OpenedGroup;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.execution.FrozenGroup;
@@ -44,7 +45,8 @@ public final class EpochEntry {
     /** A start does not look for old configurations. They are among so many epochs before the one of its log. */
     private static final int UNPRUNED_EPOCHS = 8;
 
-    private final GroupParts parts;
+    private final GroupStorage storage;
+    private final GroupHealth health;
     private final CurrentReplica current;
     private final Owner owner;
     private volatile @Nullable EpochHistory entered;
@@ -60,6 +62,9 @@ public final class EpochEntry {
     private @Nullable String rollback;
 
     interface Owner {
+        /** The write with this number is synced. */
+        void durable(long ioSeq);
+
         /** Runs {@code task} on the loop, unless the group has stopped. Any thread. */
         void post(Runnable task);
 
@@ -93,8 +98,9 @@ public final class EpochEntry {
         }
     }
 
-    EpochEntry(GroupParts parts, CurrentReplica current, OpenedGroup opened, Owner owner) {
-        this.parts = parts;
+    EpochEntry(GroupStorage storage, GroupHealth health, CurrentReplica current, OpenedGroup opened, Owner owner) {
+        this.storage = storage;
+        this.health = health;
         this.current = current;
         this.owner = owner;
         this.entered = opened.begun() ? opened.known() : null;
@@ -127,7 +133,7 @@ public final class EpochEntry {
         } else {
             stateLost = true;
             rollback = busy ? reason : null;
-            parts.node.writer().stateLost(parts.log);
+            storage.writer.stateLost(storage.log);
         }
     }
 
@@ -166,7 +172,7 @@ public final class EpochEntry {
     }
 
     private boolean lossEndsIn(EpochHistory next) {
-        return parts.log.lossEndsIn(next, entered == null ? 0 : entered.epoch());
+        return storage.log.lossEndsIn(next, entered == null ? 0 : entered.epoch());
     }
 
     private void leave(EpochHistory next, Source source, HostSetup setup) {
@@ -201,14 +207,14 @@ public final class EpochEntry {
                 ? EpochRecords.firstPosition(next)
                 : later.mark().id().position();
         LogWriter.Entered begun = new LogWriter.Entered(next.stored(), end, stateLost);
-        parts.node.writer().enter(parts.log, begun, records(next, source, marked), new LogWriter.Listener() {
+        storage.writer.enter(storage.log, begun, records(next, source, marked), new LogWriter.Listener() {
             @Override
             public void written(long ioSeq) {
-                parts.peers.durable(ioSeq);
+                owner.durable(ioSeq);
                 owner.post(() -> {
                     if (marked != null) {
-                        parts.snapshots.marks.marked(ioSeq, marked.index());
-                        parts.snapshots.prune(marked.index(), ioSeq, begun.history());
+                        storage.snapshots.marks.marked(ioSeq, marked.index());
+                        storage.snapshots.prune(marked.index(), ioSeq, begun.history());
                     }
                     start(begun, source, setup, state);
                 });
@@ -216,7 +222,7 @@ public final class EpochEntry {
 
             @Override
             public void failed(long ioSeq, String reason) {
-                parts.fail("write " + ioSeq + " failed: " + reason + "; check the disk before a restart");
+                health.fail("write " + ioSeq + " failed: " + reason + "; check the disk before a restart");
             }
         });
     }
@@ -225,7 +231,7 @@ public final class EpochEntry {
         long stored = entered == null ? 0 : entered.epoch();
         List<RecordOp> ops = new ArrayList<>(pruneConfigurations(next, stored, marked));
         EntrySnapshot later = source.later(next);
-        boolean keeps = marked != null && parts.keptEpochs.logBeginsAfter(marked.index(), source.fetched() == null);
+        boolean keeps = marked != null && storage.keptEpochs.logBeginsAfter(marked.index(), source.fetched() == null);
         if (later != null) {
             ops.addAll(EpochRecords.enterAt(next, stored, later.mark()));
             ops.addAll(later.proof());
@@ -255,19 +261,18 @@ public final class EpochEntry {
     /** The base of the ending epoch if the log still begins before it: frequent changes must not let the log grow. */
     private @Nullable SnapshotMark unmarkedBase() {
         Replica old = current.get();
-        Manifest base =
-                old == null || !old.holdsEarlierEpochs() ? null : parts.snapshots.store.base(old.context.boundary());
+        Manifest base = old == null || !old.holdsEarlierEpochs() ? null : storage.store.base(old.epoch.boundary());
         return base == null ? null : base.mark();
     }
 
     private void start(LogWriter.Entered begun, Source source, HostSetup setup, @Nullable EndedState state) {
         EpochHistory next = begun.history();
-        LOG.info("group {}: enters {}", parts.name, next.configuration());
+        LOG.info("group {}: enters {}", storage.name, next.configuration());
         SnapshotMark mark = source.mark();
         EntrySnapshot later = source.later(next);
         LogTail end = begun.tail();
         OpenedLog log = new OpenedLog(
-                parts.log,
+                storage.log,
                 begun.hardState(),
                 stateLost ? new Recovery.StateLoss("it was lost in an earlier epoch") : new Recovery.Intact(),
                 end,
@@ -279,8 +284,8 @@ public final class EpochEntry {
                         ? EpochRecords.first(next).batch().proposedNanos()
                         : later.mark().clusterNanos(),
                 BatchDate.NONE,
-                parts.log.starts().boot());
-        LoadedSnapshot restored = mark == null ? null : LoadedSnapshot.load(parts.snapshots.store, mark.id());
+                storage.log.starts().boot());
+        LoadedSnapshot restored = mark == null ? null : LoadedSnapshot.load(storage.store, mark.id());
         List<RecordOp.Put> own = later == null ? List.of() : later.proof();
         ReplicaStart start =
                 new ReplicaStart(setup, next, log, restored, state, own, later == null ? firstLeader(next, setup) : 0);
@@ -302,7 +307,7 @@ public final class EpochEntry {
         Replica old = current.get();
         Set<Integer> ready = next.into(next.epoch()).handover().ready().keySet();
         Stream<Integer> preferred = next.epoch() == next.since()
-                ? LeaderOrder.of(setup.genesis(), parts.id, setup.epoch()).stream()
+                ? LeaderOrder.of(setup.genesis(), storage.id, setup.epoch()).stream()
                         .filter(ready::contains)
                 : Stream.of(old == null ? 0 : old.role().leader());
         return Stream.concat(preferred, ready.stream())

@@ -15,11 +15,13 @@ import io.concordat.engine.internal.change.epoch.EpochExchange;
 import io.concordat.engine.internal.change.epoch.EpochLinks;
 import io.concordat.engine.internal.change.epoch.EpochMessage;
 import io.concordat.engine.internal.context.Conditions;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupLoops;
 import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.GroupStorage;
 import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.context.NodeShares;
 import io.concordat.engine.internal.context.OpenedGroup;
-import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.Thrown;
@@ -62,7 +64,11 @@ public final class GroupHost {
     private static final long BUSY_TICK_NANOS = 100_000_000;
     private static final long IDLE_TICK_NANOS = 500_000_000;
 
-    public final GroupParts parts;
+    public final int id;
+    public final GroupLoops loops;
+    public final GroupHealth health;
+    public final GroupStorage storage;
+    private final GroupParts parts;
     public final CurrentReplica current;
     public final EpochEntry entry;
     private final PeerTraffic peers;
@@ -107,24 +113,34 @@ public final class GroupHost {
     }
 
     public GroupHost(NodeParts node, IdleGroups idle, OpenedGroup opened, Owner owner) {
-        this.peers = new PeerTraffic(node, opened.known());
+        this.peers = new PeerTraffic(node.setup, node.peers, node.crypto, node.epochs.changes(), opened.known());
         this.parts = new GroupParts(node, opened, peers);
+        this.id = opened.definition().id();
+        this.loops = parts.loops;
+        this.health = parts.health;
+        this.storage = parts.storage;
         this.idle = idle;
         this.owner = owner;
         this.floor = opened.known().floor();
-        this.current = new CurrentReplica(parts);
-        this.entry = new EpochEntry(parts, current, opened, new FromEntry());
+        this.current = new CurrentReplica(node.setup, health);
+        this.entry = new EpochEntry(storage, health, current, opened, new FromEntry());
         this.exchange =
-                new EpochExchange(opened.known(), links, node.verifier(), this::readConfiguration, this::learned);
-        this.catchUp = new EpochCatchUp(parts, current, entry, links, this::post);
-        this.server = new CatchUpServer(parts);
-        peers.engineMessagesTo((from, epoch, message, taken) -> parts.loop.execute(() -> {
+                new EpochExchange(opened.known(), links, node.crypto.verifier, this::readConfiguration, this::learned);
+        RollForwardRules rules = new RollForwardRules(storage, health.standing, parts.firstPeers, node.epochs);
+        this.catchUp = new EpochCatchUp(
+                current,
+                entry,
+                links,
+                this::post,
+                new EpochCatchUp.Parts(node.setup, node.crypto, node.buffers, loops, health, rules));
+        this.server = new CatchUpServer(storage, loops, peers, node.peers);
+        peers.engineMessagesTo((from, epoch, message, taken) -> loops.protocol.execute(() -> {
             taken.run();
             guarded(() -> received(from, epoch, message));
         }));
         ReplicaStart start = opened.start();
         if (start == null) {
-            parts.conditions.raise(Condition.JOINING, NoReplica.WAITS);
+            health.conditions.raise(Condition.JOINING, NoReplica.WAITS);
         } else {
             current.replace(newReplica(start));
         }
@@ -132,8 +148,8 @@ public final class GroupHost {
     }
 
     private Replica newReplica(ReplicaStart start) {
-        Replica replica = new Replica(new ReplicaContext(parts, start), start, peers, idle, new FromReplica());
-        ending = new EpochEnding(replica, links, exchange);
+        Replica replica = new Replica(parts, start, peers, idle, new FromReplica());
+        ending = new EpochEnding(replica, parts.node.crypto, links, exchange);
         return replica;
     }
 
@@ -153,11 +169,11 @@ public final class GroupHost {
 
     /** Certificates from outside the group's traffic. */
     public void learn(EpochUpdate update) {
-        post(() -> exchange.received(0, update, parts.node.now()));
+        post(() -> exchange.received(0, update, loops.now()));
     }
 
     private void post(Runnable task) {
-        parts.loop.execute(() -> guarded(task));
+        loops.protocol.execute(() -> guarded(task));
     }
 
     private void guarded(Runnable task) {
@@ -166,13 +182,13 @@ public final class GroupHost {
                 task.run();
             } catch (Throwable e) {
                 stopped = true;
-                if (parts.conditions.holds(Condition.CLOSED)) {
+                if (health.conditions.holds(Condition.CLOSED)) {
                     // The stop interrupts the machine and closes its store. The next start repeats the work.
-                    LOG.debug("group {}: the stop has ended a handover", parts.name, Thrown.printable(e));
+                    LOG.debug("group {}: the stop has ended a handover", storage.name, Thrown.printable(e));
                     return;
                 }
-                LOG.error("group {}: a handover has failed, and the node stops", parts.name, Thrown.printable(e));
-                parts.fail("a handover has failed: " + Thrown.describe(e));
+                LOG.error("group {}: a handover has failed, and the node stops", storage.name, Thrown.printable(e));
+                health.fail("a handover has failed: " + Thrown.describe(e));
             }
         }
     }
@@ -191,27 +207,27 @@ public final class GroupHost {
         // All connected voters of a sleeping group are in its epoch. Other nodes announce their own.
         if (replica == null
                 || !replica.activity().skipsTicks()
-                || replica.context.history().epoch() < exchange.known().epoch()) {
-            exchange.announce(parts.node.now());
+                || replica.epoch.history().epoch() < exchange.known().epoch()) {
+            exchange.announce(loops.now());
         }
-        if (replica != null && replica.context.history().epoch() == 0) {
+        if (replica != null && replica.epoch.history().epoch() == 0) {
             parts.firstPeers.announce(links);
         }
         queued = ends
                 && ending != null
                 && ending.isToBegin(decided)
                 && hurriedFor != decided.epoch()
-                && !owner.admits(parts.id);
+                && !owner.admits(id);
         if (ends && ending != null && !queued) {
             ending.repeat(decided);
         }
         EpochHistory entered = entry.entered();
         if (entered != null && !entry.busy()) {
-            parts.keptEpochs.review(entered);
+            storage.keptEpochs.review(entered);
         }
         boolean behind = advance();
-        timer = parts.loop.schedule(
-                (ends && !queued) || behind ? BUSY_TICK_NANOS : parts.untilNext(IDLE_TICK_NANOS),
+        timer = loops.protocol.schedule(
+                (ends && !queued) || behind ? BUSY_TICK_NANOS : loops.untilNext(IDLE_TICK_NANOS),
                 () -> guarded(this::tick));
     }
 
@@ -236,37 +252,35 @@ public final class GroupHost {
     }
 
     private void readConfiguration(long epoch, Consumer<@Nullable Configuration> then) {
-        parts.node.readLoop().execute(() -> {
+        storage.readLoop.execute(() -> {
             try {
-                Configuration stored = stopped
-                        ? null
-                        : EpochRecords.configuration(parts.node.setup().disk(), parts.id, epoch);
+                Configuration stored = stopped ? null : EpochRecords.configuration(parts.node.setup.disk(), id, epoch);
                 post(() -> then.accept(stored));
             } catch (StorageException e) {
-                post(() -> parts.fail(
+                post(() -> health.fail(
                         "its configuration cannot be read: " + e.getMessage() + "; check the disk before a restart"));
             }
         });
     }
 
     private void noteRemoval(EpochHistory known) {
-        int self = parts.node.setup().self();
+        int self = parts.node.setup.self();
         Configuration newest = known.configuration();
         if (newest != null
                 && self <= newest.lastNode()
                 && newest.roster().member(self).isEmpty()
-                && !parts.conditions.holds(Condition.REMOVED)) {
+                && !health.conditions.holds(Condition.REMOVED)) {
             LOG.warn(
                     "group {}: node {} was removed from the cluster. Stop this node when the command that"
                             + " removes it has returned. To use its machine again, move the node's files aside. Then"
                             + " start the node with its peers and secret, or use `concordat member add` and"
                             + " `concordat join`",
-                    parts.name,
+                    storage.name,
                     MemberNames.shown(known, self));
             parts.localReads.stop("this node was removed from the cluster");
             parts.tenures.stop();
-            parts.conditions.raise(Condition.REMOVED, "it is not a member in epoch " + newest.epoch());
-            parts.conditions.clear(Condition.JOINING);
+            health.conditions.raise(Condition.REMOVED, "it is not a member in epoch " + newest.epoch());
+            health.conditions.clear(Condition.JOINING);
         }
     }
 
@@ -274,9 +288,9 @@ public final class GroupHost {
     private void received(int from, long epoch, Message message) {
         Replica replica = current.get();
         if (message instanceof EpochMessage.Known theirs) {
-            exchange.received(from, theirs, parts.node.now());
+            exchange.received(from, theirs, loops.now());
         } else if (message instanceof EpochMessage.Epochs theirs) {
-            exchange.received(from, theirs.update(), parts.node.now());
+            exchange.received(from, theirs.update(), loops.now());
         } else if (message instanceof EpochMessage.Ended theirs) {
             if (ending != null) {
                 ending.received(from, theirs);
@@ -288,7 +302,7 @@ public final class GroupHost {
         } else if (message instanceof Fingerprint fingerprint && fingerprint.part() == Fingerprint.FIRST_RULES) {
             parts.firstPeers.received(from, fingerprint);
         } else if (message instanceof EpochMessage.FetchEntries fetch) {
-            parts.keptEpochs.asked(from, fetch.index());
+            storage.keptEpochs.asked(from, fetch.index());
             current.ifPresent(now -> server.fetch(from, fetch.index(), now.served()));
         } else if (message instanceof EpochMessage.AskReadIndex question) {
             current.ifPresent(now -> now.nameReadIndex(from, question.nonce()));
@@ -297,7 +311,7 @@ public final class GroupHost {
         } else {
             if (message instanceof Fingerprint theirs && theirs.part() == Fingerprint.KEYED_STATE) {
                 // Otherwise a member that has caught up would keep old snapshots and entries here for half a minute.
-                parts.snapshots.reported(from, theirs.index());
+                storage.snapshots.reported(from, theirs.index());
                 server.reported(from, theirs.index());
             }
             catchUp.received(from, message);
@@ -309,18 +323,18 @@ public final class GroupHost {
 
     private void asked(int from, SnapshotMessage.Ask ask, @Nullable Replica replica) {
         // A new epoch has not compared its states yet, which must not end the running transfer of a large store.
-        boolean continues = parts.hasLargeStore()
-                && parts.standing.allows(Use.ACT_ALONE)
-                && parts.snapshots.server.fetchedBy(from) == ask.index();
-        if ((replica == null || continues) ? parts.standing.shares(ask.index()) : replica.offers(ask.index())) {
-            parts.snapshots.server.asked(from, ask);
+        boolean continues = storage.hasLargeStore()
+                && health.standing.allows(Use.ACT_ALONE)
+                && storage.snapshots.server.fetchedBy(from) == ask.index();
+        if ((replica == null || continues) ? health.standing.shares(ask.index()) : replica.offers(ask.index())) {
+            storage.snapshots.server.asked(from, ask);
         } else {
             links.send(from, new SnapshotMessage.Absent(ask.index(), ask.manifest(), ask.number()));
         }
     }
 
     public String name() {
-        return parts.name;
+        return storage.name;
     }
 
     /** See {@link EpochHistory#floor}. */
@@ -334,7 +348,7 @@ public final class GroupHost {
     }
 
     public Conditions conditions() {
-        return parts.conditions;
+        return health.conditions;
     }
 
     /** Completed once the entries that the log held at the start are executed. */
@@ -364,13 +378,13 @@ public final class GroupHost {
      * not block.
      */
     public AutoCloseable onRoleChange(Runnable listener) {
-        parts.roleListeners.add(listener);
-        return () -> parts.roleListeners.remove(listener);
+        health.roleListeners.add(listener);
+        return () -> health.roleListeners.remove(listener);
     }
 
     /** The listeners get nanoseconds: of each request from admission to execution, and of executing each batch. */
     public void onLatency(LongConsumer requests, LongConsumer batches) {
-        parts.counters.listen(requests, batches);
+        health.counters.listen(requests, batches);
     }
 
     public boolean isUpToDateFollower() {
@@ -393,7 +407,7 @@ public final class GroupHost {
 
     /** Free space has fallen below the reserve, or there is room again. */
     public void diskSpace(boolean full) {
-        current.diskSpace(full || parts.storeSpace.isLow());
+        current.diskSpace(full || storage.storeSpace.isLow());
     }
 
     /** A peer has proved that this node's disk was rolled back. */
@@ -422,7 +436,7 @@ public final class GroupHost {
     }
 
     public void disconnected(int node, boolean reset) {
-        parts.snapshots.server.disconnected(node);
+        storage.snapshots.server.disconnected(node);
         current.ifPresent(replica -> replica.disconnected(node, reset));
     }
 
@@ -458,11 +472,11 @@ public final class GroupHost {
 
     /** See {@link Tenures}. Closing the result withdraws the claim. */
     public AutoCloseable claim(Tenures.Claim claim) {
-        parts.loop.execute(() -> {
+        loops.protocol.execute(() -> {
             parts.tenures.add(claim);
             current.ifPresent(replica -> replica.post(() -> {}));
         });
-        return () -> parts.loop.execute(() -> parts.tenures.remove(claim));
+        return () -> loops.protocol.execute(() -> parts.tenures.remove(claim));
     }
 
     /** Stops permanently and answers what is pending; {@code then} runs on the loop afterwards. */
@@ -472,12 +486,12 @@ public final class GroupHost {
         // First, or a call of the machine would take the closed store for a failure.
         current.ifPresent(now -> now.applier.stop());
         catchUp.stop();
-        parts.snapshots.store.checkpoints().stop();
+        storage.store.checkpoints().stop();
         parts.localReads.stop("this member has stopped: " + reason);
-        parts.loop.execute(parts.tenures::stop);
+        loops.protocol.execute(parts.tenures::stop);
         Replica replica = current.get();
         if (replica == null) {
-            parts.loop.execute(then);
+            loops.protocol.execute(then);
         } else {
             replica.stop(code, reason, then);
         }
@@ -490,12 +504,12 @@ public final class GroupHost {
     public CompletableFuture<Void> remove(long epoch) {
         parts.markRemoved();
         stopped = true;
-        parts.localReads.stop(RemovedGroup.refusal(parts.name));
-        parts.conditions.raise(Condition.CLOSED, RemovedGroup.message(parts.name));
-        parts.roleChanged();
+        parts.localReads.stop(RemovedGroup.refusal(storage.name));
+        health.conditions.raise(Condition.CLOSED, RemovedGroup.message(storage.name));
+        health.roleChanged();
         replayed.complete(null);
         CompletableFuture<Void> left = new CompletableFuture<>();
-        parts.loop.execute(() -> {
+        loops.protocol.execute(() -> {
             catchUp.abandon();
             Replica replica = current.get();
             if (replica != null && !replica.stopped) {
@@ -503,10 +517,15 @@ public final class GroupHost {
             }
             stop(ErrorCode.LEADERSHIP_LOST, "the group was removed", () -> left.complete(null));
         });
-        return left.thenCompose(done -> parts.releaseLoops());
+        return left.thenCompose(done -> parts.release());
     }
 
     private final class FromEntry implements EpochEntry.Owner {
+        @Override
+        public void durable(long ioSeq) {
+            peers.durable(ioSeq);
+        }
+
         @Override
         public void post(Runnable task) {
             GroupHost.this.post(task);
@@ -526,9 +545,9 @@ public final class GroupHost {
             opensMachine = false;
             replica.start();
             current.replace(replica);
-            parts.conditions.clear(Condition.JOINING);
+            health.conditions.clear(Condition.JOINING);
             for (Membership.Member voter : start.setup().genesis().members()) {
-                Transport.PeerHello hello = parts.node.incarnations().connection(voter.node());
+                Transport.PeerHello hello = parts.node.peers.incarnations.connection(voter.node());
                 if (hello != null) {
                     replica.connected(voter.node(), hello);
                 } else if (together && voter.node() != start.setup().self()) {
@@ -539,7 +558,7 @@ public final class GroupHost {
             if (stopped) {
                 replica.stop(ErrorCode.LEADERSHIP_LOST, "the node is stopping", () -> {});
             }
-            owner.entered(parts.id, start.history().epoch());
+            owner.entered(id, start.history().epoch());
             owner.progressed();
             wake();
         }
@@ -574,7 +593,7 @@ public final class GroupHost {
 
         @Override
         public long neededAfter() {
-            return Math.min(server.neededAfter(), parts.snapshots.server.neededAfter());
+            return Math.min(server.neededAfter(), storage.snapshots.server.neededAfter());
         }
     }
 
@@ -586,12 +605,12 @@ public final class GroupHost {
 
         @Override
         public List<Integer> connected() {
-            return parts.node.incarnations().connected();
+            return parts.node.peers.incarnations.connected();
         }
 
         @Override
         public void forged(int node, String what) {
-            parts.node.setup().facts().refused(node, "forged");
+            parts.node.setup.facts().refused(node, "forged");
             peers.byzantine(new Effect.ReportByzantine(node, "sends " + what));
         }
     }

@@ -9,7 +9,6 @@ import io.concordat.change.internal.Release;
 import io.concordat.change.internal.RemovedGroup;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.ClientFrames;
-import io.concordat.engine.internal.context.NodeParts;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
@@ -29,8 +28,7 @@ public final class NoReplica {
 
     private NoReplica() {}
 
-    public static StatusReply status(NodeParts node, String group, SortedMap<String, String> conditions) {
-        HostSetup setup = node.setup();
+    public static StatusReply status(HostSetup setup, String group, SortedMap<String, String> conditions) {
         return StatusReply.newBuilder()
                 .setNode(setup.self())
                 .setGroup(group)
@@ -47,17 +45,17 @@ public final class NoReplica {
                 .build();
     }
 
-    public static StatusReply statusOfRemoved(NodeParts node, long epoch) {
-        return status(node, "", new TreeMap<>(Map.of(Condition.CLOSED, RemovedGroup.message("")))).toBuilder()
+    public static StatusReply statusOfRemoved(HostSetup setup, long epoch) {
+        return status(setup, "", new TreeMap<>(Map.of(Condition.CLOSED, RemovedGroup.message("")))).toBuilder()
                 .setEpoch(epoch)
                 .build();
     }
 
     /** The answer names {@code epoch}, so the client fetches the proof of the removal. */
-    public static void answerForRemoved(ClientConnection client, Frame frame, NodeParts node, long epoch) {
+    public static void answerForRemoved(ClientConnection client, Frame frame, HostSetup setup, long epoch) {
         // The request may repeat one that was executed.
         ClientFrames.Refusal gone = new ClientFrames.Refusal(RemovedGroup.CODE, RemovedGroup.message(""), 0, false);
-        answer(client, frame, epoch, gone, () -> statusOfRemoved(node, epoch));
+        answer(client, frame, epoch, gone, () -> statusOfRemoved(setup, epoch));
     }
 
     public static void answer(ClientConnection client, Frame frame, Supplier<StatusReply> status) {

@@ -1,11 +1,13 @@
 package io.concordat.engine.internal.change.group;
 
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.EntryChain;
 import io.concordat.engine.internal.change.epoch.EpochFetch;
 import io.concordat.engine.internal.change.epoch.EpochLinks;
 import io.concordat.engine.internal.change.epoch.EpochMessage;
-import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.GroupLoops;
+import io.concordat.engine.internal.context.GroupStorage;
 import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.state.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.state.snapshot.Manifest;
@@ -34,7 +36,10 @@ final class RollForward {
     /** After a start, the members that have the entries or confirm the rules of epoch 0 may be the last to connect. */
     static final long CONNECTING_NANOS = 3_000_000_000L;
 
-    private final GroupParts parts;
+    private final RollForwardRules rules;
+    private final GroupLoops loops;
+    private final HostSetup local;
+    private final GroupStorage storage;
     private final EpochEntry entry;
     private final EpochLinks links;
     private final Owner owner;
@@ -69,15 +74,26 @@ final class RollForward {
         void failed(String reason);
     }
 
-    RollForward(GroupParts parts, EpochEntry entry, EpochLinks links, RollForwardStart from, Owner owner) {
-        this.parts = parts;
-        this.entry = entry;
-        this.links = links;
+    record Parts(
+            RollForwardRules rules,
+            GroupLoops loops,
+            RollForwardState state,
+            HostSetup local,
+            EpochEntry entry,
+            EpochLinks links) {}
+
+    RollForward(RollForwardStart from, Owner owner, Parts parts) {
+        this.rules = parts.rules();
+        this.loops = parts.loops();
+        this.local = parts.local();
+        this.storage = parts.rules().storage();
+        this.entry = parts.entry();
+        this.links = parts.links();
         this.from = from;
         this.owner = owner;
-        this.fetch = new EpochFetch(links, parts.snapshots.store, parts.log, owner::wake);
-        this.state = new RollForwardState(parts);
-        this.begunAt = parts.node.now();
+        this.fetch = new EpochFetch(parts.links(), storage.store, storage.log, owner::wake);
+        this.state = parts.state();
+        this.begunAt = parts.loops().now();
         this.remindedAt = begunAt - REMIND_NANOS;
     }
 
@@ -87,7 +103,7 @@ final class RollForward {
         if (working) {
             return;
         }
-        String obstacle = from.obstacle(parts, known);
+        String obstacle = rules.obstacle(from, known);
         if (obstacle != null) {
             fail(obstacle);
         } else if (from.epoch() == known.epoch()) {
@@ -101,8 +117,8 @@ final class RollForward {
 
     /** A request keeps the entries at its receiver for a while, and any member may become the source. */
     private void remindSources() {
-        if (parts.node.now() - remindedAt >= REMIND_NANOS) {
-            remindedAt = parts.node.now();
+        if (loops.now() - remindedAt >= REMIND_NANOS) {
+            remindedAt = loops.now();
             links.connected()
                     .forEach(node -> links.send(
                             node, new EpochMessage.FetchEntries(from.position().index())));
@@ -124,10 +140,10 @@ final class RollForward {
                     from.position(),
                     known.into(known.following(from.epoch())).handover(),
                     LargeStates.logDuringATransfer(from.storeBytes()),
-                    parts.node.setup().limits().batchBytes(),
+                    local.limits().batchBytes(),
                     context));
         } catch (IOException e) {
-            if (parts.node.now() - begunAt > CONNECTING_NANOS) {
+            if (loops.now() - begunAt > CONNECTING_NANOS) {
                 fail(String.valueOf(e.getMessage()));
             }
         }
@@ -139,7 +155,7 @@ final class RollForward {
     private void open(EpochHistory known, EntryChain entries) {
         LOG.info(
                 "group {}: executes the missed entries of epoch {}, after index {}",
-                parts.name,
+                storage.name,
                 from.epoch(),
                 from.position().index());
         working = true;
@@ -153,7 +169,7 @@ final class RollForward {
 
     /** A failed write would stop the node, so the execution waits while the store's volume is low. */
     private void execute(EpochHistory known, EntryChain entries) {
-        if (!parts.storeSpace.isLow()) {
+        if (!storage.storeSpace.isLow()) {
             work(() -> {
                 Manifest base = state.step(entries);
                 return base == null ? () -> execute(known, entries) : () -> reached(known, base);
@@ -172,7 +188,7 @@ final class RollForward {
     private void finish(EpochHistory known) {
         Manifest base = Objects.requireNonNull(from.snapshot());
         work(() -> base.id().position().equals(known.boundary(known.epoch()))
-                        && LoadedSnapshot.keepOrCondemn(parts.snapshots.store, base)
+                        && LoadedSnapshot.keepOrCondemn(storage.store, base)
                 ? () -> owner.built(known, base)
                 : () -> fail("its base is damaged"));
     }
@@ -180,7 +196,7 @@ final class RollForward {
     /** Runs {@code task} on the applying loop, and then its result on the group's loop. */
     private void work(Callable<Runnable> task) {
         working = true;
-        parts.loop("apply").execute(() -> {
+        loops.of("apply").execute(() -> {
             Runnable then = over ? () -> {} : attempt(task);
             owner.post(() -> {
                 working = false;
@@ -201,7 +217,7 @@ final class RollForward {
             Throwable printable = Thrown.printable(e);
             return () -> {
                 // Its message may hold data that not every reader of a status may see.
-                LOG.warn("group {}: the missed epoch {} cannot be executed", parts.name, from.epoch(), printable);
+                LOG.warn("group {}: the missed epoch {} cannot be executed", storage.name, from.epoch(), printable);
                 fail("the execution has failed with " + e.getClass().getSimpleName());
             };
         }
@@ -220,7 +236,7 @@ final class RollForward {
         if (proved == null) {
             return "it fetches " + entries;
         }
-        return parts.storeSpace.isLow() ? entries + " wait, because " + StoreSpace.LOW : "it executes " + entries;
+        return storage.storeSpace.isLow() ? entries + " wait, because " + StoreSpace.LOW : "it executes " + entries;
     }
 
     /** Also interrupts a call of the machine. Any thread. */

@@ -1,7 +1,8 @@
 package io.concordat.engine.internal.change.group;
 
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.GroupLoops;
+import io.concordat.engine.internal.context.GroupStorage;
 import io.concordat.engine.internal.order.replica.Replica;
 import io.concordat.engine.internal.state.snapshot.StoreTransfer;
 import io.concordat.runtime.internal.Logs;
@@ -20,7 +21,9 @@ final class RollForwardChoice {
 
     private static final int LONGEST_REMARK = 500;
 
-    private final GroupParts parts;
+    private final RollForwardRules rules;
+    private final GroupLoops loops;
+    private final GroupStorage storage;
 
     /** Ends with the epoch of the snapshot that a transfer has brought. */
     private @Nullable EpochHistory fetchedIn;
@@ -46,8 +49,10 @@ final class RollForwardChoice {
     private @Nullable String unreported;
     private String remark = "";
 
-    RollForwardChoice(GroupParts parts) {
-        this.parts = parts;
+    RollForwardChoice(RollForwardRules rules, GroupLoops loops) {
+        this.rules = rules;
+        this.loops = loops;
+        this.storage = rules.storage();
     }
 
     /**
@@ -57,10 +62,10 @@ final class RollForwardChoice {
      * @param bytesPerSecond the transfer rate of the newest epoch
      */
     boolean outlasts(StoreTransfer transfer, EpochHistory begunIn, EpochHistory known, long bytesPerSecond) {
-        if (!parts.node.epochs().isLargeStore(transfer.bytes())) {
+        if (!storage.isLargeStore(transfer.bytes())) {
             return false;
         }
-        String obstacle = RollForwardStart.obstacleAfterTransfer(parts, begunIn, known);
+        String obstacle = rules.obstacleAfterTransfer(begunIn, known);
         if (wastedTransfer) {
             obstacle = "the missed epochs could not be executed after the last transfer. Pause the changes of the"
                     + " cluster, or correct that cause and restart this member";
@@ -90,10 +95,10 @@ final class RollForwardChoice {
     RollForwardStart start(@Nullable Replica replica, @Nullable EpochHistory entered, EpochHistory known) {
         List<EpochHistory> configured = Stream.concat(Stream.ofNullable(entered), Stream.ofNullable(fetchedIn))
                 .toList();
-        RollForwardStart start = failed ? null : RollForwardStart.find(parts, replica, known, configured);
-        unreported = start == null ? null : start.obstacle(parts, known);
+        RollForwardStart start = failed ? null : rules.find(replica, known, configured);
+        unreported = start == null ? null : rules.obstacle(start, known);
         if (unreported != null && obstructedAt == null) {
-            obstructedAt = parts.node.now();
+            obstructedAt = loops.now();
         }
         if (start == null || unreported != null) {
             return null;
@@ -104,9 +109,7 @@ final class RollForwardChoice {
 
     /** Whether a transfer must wait, because the obstacle may pass when further members connect. */
     boolean obstacleMayPass() {
-        return unreported != null
-                && obstructedAt != null
-                && parts.node.now() - obstructedAt <= RollForward.CONNECTING_NANOS;
+        return unreported != null && obstructedAt != null && loops.now() - obstructedAt <= RollForward.CONNECTING_NANOS;
     }
 
     /** A transfer has begun, so the obstacle has become its reason. */
@@ -128,7 +131,7 @@ final class RollForwardChoice {
     }
 
     private void warn(String text) {
-        LOG.warn("group {}: {}.", parts.name, text);
+        LOG.warn("group {}: {}.", storage.name, text);
         remark = "; " + Logs.oneLine(text, LONGEST_REMARK);
     }
 

@@ -5,10 +5,13 @@ import io.concordat.batch.GroupContext;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.EntryChain;
+import io.concordat.engine.internal.change.epoch.EpochHost;
 import io.concordat.engine.internal.context.EndedState;
-import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupStorage;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.execution.EpochEnd;
 import io.concordat.engine.internal.execution.FrozenGroup;
@@ -31,7 +34,11 @@ import org.jspecify.annotations.Nullable;
  * restart continues there. Blocks. Confined to the applying loop, except for {@link #cancel}.
  */
 final class RollForwardState {
-    private final GroupParts parts;
+    private final RollForwardRules rules;
+    private final GroupHealth health;
+    private final Verifier verifier;
+    private final GroupStorage storage;
+    private final EpochHost epochs;
     private final SnapshotStore store;
     private final MachineCalls calls;
 
@@ -41,10 +48,14 @@ final class RollForwardState {
     private @Nullable EpochExecution execution;
     private @Nullable Manifest written;
 
-    RollForwardState(GroupParts parts) {
-        this.parts = parts;
-        this.store = parts.snapshots.store;
-        this.calls = new MachineCalls(parts.name, parts.counters.failures);
+    RollForwardState(RollForwardRules rules, GroupHealth health, Verifier verifier) {
+        this.rules = rules;
+        this.health = health;
+        this.verifier = verifier;
+        this.storage = rules.storage();
+        this.epochs = rules.epochs();
+        this.store = storage.store;
+        this.calls = new MachineCalls(storage.name, health.counters.failures);
         // These states are in quarantine, as those of a restart are.
         calls.settleUnless(() -> true);
     }
@@ -72,13 +83,12 @@ final class RollForwardState {
             HostSetup setup = setup(from, frozen.view(), known);
             machine = GroupMachine.continuing(frozen, context, setup.limits(), setup.epoch(), machines(setup));
         }
-        parts.storeSpace.watch(machine.isOnDisk() ? machine.keyedStore() : null);
-        EpochExecution.Expected expected =
-                new EpochExecution.Expected(parts.name, parts.node.confirmed(), store, index -> {
-                    throw StorageException.failed(
-                            "its code gives another state at index " + index + " than it had before its restart", null);
-                });
-        execution = new EpochExecution(machine, known, from.epoch(), parts.node.verifier(), expected);
+        storage.storeSpace.watch(machine.isOnDisk() ? machine.keyedStore() : null);
+        EpochExecution.Expected expected = new EpochExecution.Expected(storage.name, health.confirmed, store, index -> {
+            throw StorageException.failed(
+                    "its code gives another state at index " + index + " than it had before its restart", null);
+        });
+        execution = new EpochExecution(machine, known, from.epoch(), verifier, expected);
     }
 
     /** A base holds the configuration of its epoch, so no other member has to keep that. */
@@ -93,17 +103,17 @@ final class RollForwardState {
                             .equals(known.into(from.epoch()).handover().configuration())) {
                 throw new IOException("it lacks the configuration");
             }
-            charter = end.next().charterOf(parts.id);
+            charter = end.next().charterOf(storage.id);
         }
-        String obstacle = RollForwardStart.obstacle(parts, from.epoch(), charter, known);
+        String obstacle = rules.obstacle(from.epoch(), charter, known);
         if (obstacle != null) {
             throw new IOException(obstacle);
         }
-        return parts.node.epochs().setup(charter);
+        return epochs.setup(charter);
     }
 
     private MachineSource machines(HostSetup setup) {
-        return new MachineSource(ReplicaStart.group(setup, parts.id).machines(), calls, false, store.checkpoints());
+        return new MachineSource(ReplicaStart.group(setup, storage.id).machines(), calls, false, store.checkpoints());
     }
 
     /** Executes some of the {@code entries}. Returns the next base once it is durable, and null before. */

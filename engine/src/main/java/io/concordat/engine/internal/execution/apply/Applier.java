@@ -11,7 +11,13 @@ import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.internal.context.EndedState;
 import io.concordat.engine.internal.context.ExecutedRuns;
 import io.concordat.engine.internal.context.GroupCounters;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupLoops;
+import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.GroupStorage;
+import io.concordat.engine.internal.context.LocalReads;
+import io.concordat.engine.internal.context.NodeBuffers;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.context.Trust.Agreement;
@@ -28,9 +34,11 @@ import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.ReaderSource;
 import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
 import io.concordat.engine.internal.execution.readers.GroupReaders;
+import io.concordat.engine.internal.execution.readers.ReaderPool;
 import io.concordat.engine.internal.execution.readers.Rehearsals;
 import io.concordat.engine.internal.execution.usage.CallBooking;
 import io.concordat.engine.internal.execution.usage.CallTimer;
+import io.concordat.engine.internal.execution.usage.GroupUsage;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.engine.internal.order.intake.Arrival;
@@ -62,7 +70,11 @@ public final class Applier {
     /** How long to wait for a snapshot that is being written, before looking again. */
     private static final long BUSY_NANOS = 50_000_000;
 
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final GroupStorage storage;
+    private final ExecutedRuns runs;
+    private final LocalReads localReads;
+    private final ReaderPool readerPool;
     private final Loop loop;
     private final ApplyLoop tasks;
     private final Clock clock;
@@ -77,8 +89,9 @@ public final class Applier {
     public final MachineGauges gauges;
     public final ReplayCheck replay;
     public final ReplayDebt debt;
+    final FrozenRoom frozenRoom;
     private final CheckpointStates checkpoints;
-    private final StateStanding standing;
+    public final StateStanding standing;
     private final MachineCalls calls;
     private final StateOpening opening;
     private final StateSampling sampling;
@@ -126,52 +139,65 @@ public final class Applier {
     /** An executed command's reply, the index of its batch, and the digest of the bundle from which it was executed. */
     public record Executed(long index, Hash bundle, CachedReply reply) {}
 
-    public Applier(ReplicaContext context, ReplicaStart start, Routes routes, Listener listener) {
-        this.counters = context.parts().counters;
-        this.context = context;
-        this.loop = context.parts().loop("apply");
-        this.clock = context.clock();
+    public Applier(ReplicaEpoch epoch, GroupParts parts, ReplicaStart start, Routes routes, Listener listener) {
+        this.epoch = epoch;
+        this.storage = parts.storage;
+        this.runs = parts.runs;
+        this.localReads = parts.localReads;
+        this.readerPool = parts.node.readers;
+        GroupHealth health = parts.health;
+        this.counters = health.counters;
+        GroupLoops loops = parts.loops;
+        NodeBuffers buffers = parts.node.buffers;
+        GroupUsage usage = parts.node.usage.ofGroup(epoch.groupId(), health.name, epoch.machineName());
+        this.frozenRoom = new FrozenRoom(epoch, buffers);
+        this.loop = loops.of("apply");
+        this.clock = epoch.clock();
         this.listener = listener;
-        this.tasks = new ApplyLoop(loop, clock, context.usage(), listener::failed);
+        this.tasks = new ApplyLoop(loop, clock, usage, listener::failed);
         this.pauses = tasks.pauses;
-        String name = context.group().name();
+        String name = epoch.group().name();
         // Inline calls borrow threads that all groups share, so a wrong promise of one machine would stop the program's
         // others. Only a program's own groups have a feed.
         BooleanSupplier mayRunInline =
-                () -> context.group().changes() == null || context.shares().ofProgram() < 2;
-        this.inline = new InlineCalls(loop, clock, context.parts().node.inlineTime(), mayRunInline);
-        CallBooking booking =
-                new CallBooking(context.usage(), clock, () -> machine().clientNames(), this::applied);
+                () -> epoch.group().changes() == null || buffers.shares().ofProgram() < 2;
+        this.inline = new InlineCalls(loop, clock, parts.node.loops.inlineTime, mayRunInline);
+        CallBooking booking = new CallBooking(usage, clock, () -> machine().clientNames(), this::applied);
         this.calls = new MachineCalls(name, counters.failures, new CallTimer(clock, booking::book));
-        this.hasher = new StateHasher(context.pool(), new ViewThread(context, "hash"));
-        this.snapshots = new DueSnapshots(context, listener::snapshotEnded);
+        this.hasher = new StateHasher(epoch.pool(), new ViewThread(health, loops, "hash"));
+        this.snapshots = new DueSnapshots(epoch, health, storage, loops, listener::snapshotEnded);
         this.debt = snapshots.debt;
-        this.replies = new CommandReplies(context, routes, listener::role);
+        this.replies = new CommandReplies(epoch, health, runs, routes, listener::role);
         this.awaited = new AwaitedStates(loop);
-        this.standing = context.parts().standing;
+        this.standing = health.standing;
         this.divergence = new DivergenceWatch(
-                name, context.self(), context.history().roster(), context.everyMember(), context.conditions());
-        this.relays = new RelayAnswers(context.parts(), divergence);
-        this.blocking = new BlockedCallWatch(context, calls, hasher.views().calls(), snapshots.views.calls());
+                name, epoch.self(), epoch.history().roster(), epoch.everyMember(), health.conditions);
+        this.relays = new RelayAnswers(loops, parts.peers, divergence);
+        this.blocking =
+                new BlockedCallWatch(health, loops, calls, hasher.views().calls(), snapshots.views.calls());
         blocking.start(() -> {
             if (!saving) {
                 stop();
             }
         });
-        this.replay = new ReplayCheck(context, divergence, snapshots, calls);
+        this.replay = new ReplayCheck(
+                epoch,
+                health,
+                storage,
+                new ReplayCheck.Parts(localReads, parts.node.setup, divergence, snapshots, calls));
         this.checkpoints = new CheckpointStates(standing);
         EndedState carried = start.carried();
         LoadedSnapshot restored = start.restored();
         standing.begins(
                 restored == null
-                        ? context.boundary().index()
+                        ? epoch.boundary().index()
                         : restored.manifest().index());
-        ChangeFeed changes = context.group().changes();
+        ChangeFeed changes = epoch.group().changes();
         if (changes != null) {
             changes.wasRepairedAt(standing.repairedAt());
         }
         calls.settleUnless(() -> !standing.allows(Use.ANSWER));
-        this.opening = new StateOpening(context, calls, snapshots, divergence);
+        this.opening = new StateOpening(epoch, storage, parts.node.crypto.verifier, calls, snapshots, divergence);
         GroupMachine first = carried == null ? opening.open(restored) : opening.carry(carried);
         this.machine = first;
         if (carried == null) {
@@ -181,32 +207,34 @@ public final class Applier {
             standing.replayEnded();
         }
         // A dispute is between the voters of one epoch, but a reported difference lasts until the next comparison.
-        standing.compared(context.conditions().holds(Condition.STATES_DIFFER) ? Agreement.SUSPECTED : Agreement.AGREED);
+        standing.compared(health.conditions.holds(Condition.STATES_DIFFER) ? Agreement.SUSPECTED : Agreement.AGREED);
         SnapshotMark known = ReplicaStart.protocolSnapshot(start.log(), restored);
         if (restored != null && (known == null || known.index() < first.appliedIndex())) {
             skipped = known == null ? LogTail.EMPTY : known.id().position();
             snapshots.startedFromSaved(restored.manifest(), skipped.index());
         }
-        this.sampling = new StateSampling(context, hasher, divergence, first.fingerprintRule(), this::freeze);
-        this.gauges = new MachineGauges(context, tasks, this::machine, () -> sampling.tickStructure(applied));
+        this.sampling = new StateSampling(
+                clock, new StateSampling.Parts(standing, hasher, divergence), first.fingerprintRule(), this::freeze);
+        this.gauges = new MachineGauges(epoch, counters, tasks, this::machine, () -> sampling.tickStructure(applied));
         ReaderSource source = first.readerSource();
-        GroupReaders own = source == null ? null : context.readerPool().open(source);
+        GroupReaders own = source == null ? null : readerPool.open(source);
         this.readers = own;
-        this.rehearsals = own == null ? null : new Rehearsals(context.readerPool(), own);
-        QueryRules rules = new QueryRules(context, gauges::refreshSoon, booking);
+        this.rehearsals = own == null ? null : new Rehearsals(readerPool, own);
+        QueryRules rules = new QueryRules(epoch, standing, gauges::refreshSoon, booking);
         this.queries = new QueryAnswers(
                 rules,
                 own == null
                         ? null
                         : new ReaderQueries(
-                                context,
+                                epoch,
+                                readerPool,
                                 own,
-                                new ReaderQueries.Group(tasks, this::machine, this::retainedBytes),
+                                new ReaderQueries.Group(tasks, this::machine, this::retainedBytes, frozenRoom),
                                 rules));
         this.applied = first.appliedIndex();
         this.copyFloor = first.copyFloor();
-        StaleAnswers answers = new StaleAnswers(context, calls, relays, () -> tasks.hasStopped() ? null : machine);
-        context.parts().localReads.attach(answers, applied, context.limits());
+        StaleAnswers answers = new StaleAnswers(standing, calls, relays, () -> tasks.hasStopped() ? null : machine);
+        localReads.attach(answers, applied, epoch.limits());
         gauges.start();
     }
 
@@ -220,8 +248,8 @@ public final class Applier {
         if (machine().end() != null) {
             tasks.execute(this::noteEnd);
         } else if (skipped == null
-                && applied > context.boundary().index() + 1
-                && applied >= context.opened().tail().index()) {
+                && applied > epoch.boundary().index() + 1
+                && applied >= epoch.opened().tail().index()) {
             tasks.execute(() -> listener.applied(applied, batchDue(), List.of()));
         }
     }
@@ -330,7 +358,7 @@ public final class Applier {
      */
     public void repair(SnapshotId id, LongConsumer then) {
         tasks.execute(() -> {
-            RecordLog log = context.opened().log();
+            RecordLog log = epoch.opened().log();
             if (ended
                     || skipped != null
                     || replay.pendingUntil() > 0
@@ -341,7 +369,7 @@ public final class Applier {
             }
             snapshots.keepAside(machine());
             sampling.replaced();
-            replaceBy(() -> LoadedSnapshot.load(context.store(), id));
+            replaceBy(() -> LoadedSnapshot.load(storage.store, id));
             replay.replaced();
             checkpoints.repeated(id.index(), this::freeze);
             while (machine().appliedIndex() < applied && machine().end() == null) {
@@ -357,7 +385,7 @@ public final class Applier {
     private void repeatSome(RecordLog log) {
         long next = machine().appliedIndex() + 1;
         try {
-            List<LogEntry> entries = log.read(next, applied, context.limits().batchBytes());
+            List<LogEntry> entries = log.read(next, applied, epoch.limits().batchBytes());
             Invariant.check(!entries.isEmpty(), "a repair needs the entries %d to %d", next, applied);
             for (LogEntry entry : entries) {
                 if (machine().end() == null) {
@@ -380,7 +408,7 @@ public final class Applier {
     public void confirmed(long index, @Nullable SnapshotId source, Runnable then) {
         tasks.execute(() -> {
             if (standing.confirmed(index, snapshots.newestOther(source), applied)) {
-                ChangeFeed changes = context.group().changes();
+                ChangeFeed changes = epoch.group().changes();
                 if (changes != null) {
                     changes.resume(applied);
                 }
@@ -505,7 +533,7 @@ public final class Applier {
     public void recall(Bytes session, long number, Consumer<@Nullable Executed> then) {
         tasks.executeOr(() -> then.accept(null), () -> {
             CachedReply reply = machine().reply(session, number);
-            ExecutedRuns.Run run = context.parts().runs.with(session, number);
+            ExecutedRuns.Run run = runs.with(session, number);
             then.accept(
                     reply == null || run == null || !standing.allows(Use.ANSWER)
                             ? null
@@ -539,7 +567,7 @@ public final class Applier {
     }
 
     private void applyOne(LogEntry entry) {
-        context.setup().disk().keep(context.history(), context.history().configuration(), entry);
+        epoch.setup().disk().keep(epoch.history(), epoch.history().configuration(), entry);
         if (skipped != null) {
             skipped = entry.index() < applied ? new LogTail(entry.term(), entry.index(), entry.hash()) : null;
             return;
@@ -567,7 +595,7 @@ public final class Applier {
     private void checkReplay(LogEntry entry) {
         Manifest saved = replay.executed(entry, machine());
         if (saved != null) {
-            replaceBy(() -> LoadedSnapshot.loadVerified(context.store(), saved));
+            replaceBy(() -> LoadedSnapshot.loadVerified(storage.store, saved));
         }
         if (replay.concludes(machine())) {
             checkpoints.replayEnded();
@@ -585,7 +613,7 @@ public final class Applier {
         relays.executed(machine());
         awaited.reached(applied, this::freeze);
         if (standing.replay() != Replay.RUNNING) {
-            context.parts().localReads.reached(index);
+            localReads.reached(index);
         }
     }
 
@@ -597,7 +625,7 @@ public final class Applier {
             queries.refuseWaiting();
             listener.ended(
                     end.handover(
-                            context.groupContext(), snapshots.last(), machine().effectiveNanos()),
+                            epoch.groupContext(), snapshots.last(), machine().effectiveNanos()),
                     end.next());
         }
     }
@@ -618,8 +646,8 @@ public final class Applier {
             EndedState state = keepsState ? EndedState.of(machine(), snapshots.last()) : null;
             queries.refuseWaiting();
             awaited.missAll();
-            context.parts().localReads.detach();
-            context.parts().runs.epochEnded();
+            localReads.detach();
+            runs.epochEnded();
             machine = null;
             stop();
             then.accept(state);
@@ -634,7 +662,7 @@ public final class Applier {
         hasher.views().stop();
         calls.cancel();
         if (readers != null) {
-            context.readerPool().close(readers);
+            readerPool.close(readers);
         }
         saveError.complete(blocking.executionBlocked() ? "the state machine is blocked" : "execution has stopped");
     }

@@ -1,7 +1,6 @@
 package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.batch.LogEntry;
-import io.concordat.engine.internal.context.ReplicaContext;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,9 +15,9 @@ public final class ApplyGate {
     private final List<List<LogEntry>> held = new ArrayList<>();
     private boolean closed;
 
-    public ApplyGate(ReplicaContext context, Applier applier) {
+    public ApplyGate(Applier applier) {
         this.applier = applier;
-        this.room = new FrozenRoom(context);
+        this.room = applier.frozenRoom;
     }
 
     public void apply(List<LogEntry> entries) {

@@ -14,7 +14,7 @@ final class ApplyLoop {
 
     private final Loop loop;
     private final Clock clock;
-    private final GroupUsage usage;
+    final GroupUsage usage;
     private final Consumer<Throwable> failed;
     private volatile boolean stopped;
     private volatile Runnable onStop = () -> {};

@@ -1,7 +1,8 @@
 package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.api.Condition;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupLoops;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineCalls.Call;
 import io.concordat.runtime.internal.Logs;
@@ -27,21 +28,24 @@ public final class BlockedCallWatch {
     /** The next checkpoint makes up for a single missing one. */
     private static final int MISSED_CHECKPOINTS = 2;
 
-    private final ReplicaContext context;
+    private final GroupHealth health;
+    private final GroupLoops loops;
     private final Watched execution;
     private final List<Watched> all;
     private final AtomicInteger missedCheckpoints = new AtomicInteger();
     private volatile boolean stopped;
 
-    BlockedCallWatch(ReplicaContext context, MachineCalls executing, MachineCalls hashing, MachineCalls saving) {
-        this.context = context;
+    BlockedCallWatch(
+            GroupHealth health, GroupLoops loops, MachineCalls executing, MachineCalls hashing, MachineCalls saving) {
+        this.health = health;
+        this.loops = loops;
         this.execution = new Watched(executing);
         this.all = List.of(execution, new Watched(hashing), new Watched(saving));
     }
 
     /** {@code cancel} runs when the node closes while a call blocks: an inline call holds the loop that stops it. */
     void start(Runnable cancel) {
-        context.readLoop().schedule(context.parts().untilNext(PERIOD_NANOS), () -> check(cancel));
+        loops.reading.schedule(loops.untilNext(PERIOD_NANOS), () -> check(cancel));
     }
 
     void stop() {
@@ -71,11 +75,11 @@ public final class BlockedCallWatch {
             reason = "the state machine fails in freeze or Frozen.writeTo, which checkpoints need; see the log";
         }
         if (reason == null) {
-            context.conditions().clear(Condition.MACHINE_BLOCKED);
+            health.conditions.clear(Condition.MACHINE_BLOCKED);
         } else {
-            context.conditions().raise(Condition.MACHINE_BLOCKED, reason);
+            health.conditions.raise(Condition.MACHINE_BLOCKED, reason);
         }
-        if (executionBlocked() && context.conditions().holds(Condition.CLOSED)) {
+        if (executionBlocked() && health.conditions.holds(Condition.CLOSED)) {
             cancel.run();
         }
         start(cancel);
@@ -95,9 +99,7 @@ public final class BlockedCallWatch {
             Call call = calls.running();
             if (call == null || !call.equals(last)) {
                 if (blocked != null) {
-                    LOG.info(
-                            "group {}: the state machine continues",
-                            context.group().name());
+                    LOG.info("group {}: the state machine continues", health.name);
                 }
                 blocked = null;
                 last = call;
@@ -111,7 +113,7 @@ public final class BlockedCallWatch {
                 LOG.warn(
                         "group {}: {}. This member is not ready until the call returns. A state machine must not"
                                 + " wait or do I/O.",
-                        context.group().name(),
+                        health.name,
                         blocked,
                         stack);
             } else if (checks >= CHECKS_TO_INTERRUPT && INTERRUPTIBLE.contains(call.method())) {

@@ -4,7 +4,8 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.ExecutedRuns;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.BundleResult;
@@ -32,17 +33,22 @@ final class CommandReplies {
     private final int mostBytes;
     private final LongAdder newCommands;
 
-    CommandReplies(ReplicaContext context, Routes routes, Supplier<Effect.RoleChanged> role) {
-        this.frames = context.frames();
+    CommandReplies(
+            ReplicaEpoch epoch,
+            GroupHealth health,
+            ExecutedRuns runs,
+            Routes routes,
+            Supplier<Effect.RoleChanged> role) {
+        this.frames = epoch.frames();
         this.routes = routes;
-        this.standing = context.parts().standing;
+        this.standing = health.standing;
         this.role = role;
-        this.newCommands = context.parts().counters.newCommands;
-        this.runs = context.parts().runs;
-        this.numbers = new ExecutedNumbers(context.parts().node.shared().recent);
-        this.givesReceipts = context.setup().protocol().proofs().certifies();
-        this.everyMember = context.everyMember();
-        this.mostBytes = context.mostReplyBytes();
+        this.newCommands = health.counters.newCommands;
+        this.runs = runs;
+        this.numbers = new ExecutedNumbers(runs.ofNode);
+        this.givesReceipts = epoch.setup().protocol().proofs().certifies();
+        this.everyMember = epoch.everyMember();
+        this.mostBytes = epoch.mostReplyBytes();
     }
 
     /** Null unless a client waits here for the answer to an ordered query. */

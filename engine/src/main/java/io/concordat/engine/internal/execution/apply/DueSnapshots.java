@@ -4,10 +4,12 @@ import io.concordat.batch.LogEntry;
 import io.concordat.config.Membership;
 import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.change.epoch.EpochHost;
 import io.concordat.engine.internal.context.EndedState;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupLoops;
+import io.concordat.engine.internal.context.GroupStorage;
 import io.concordat.engine.internal.context.KeptEpochs;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.context.Trust.Replay;
 import io.concordat.engine.internal.context.Trust.Use;
@@ -32,6 +34,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -51,7 +54,7 @@ final class DueSnapshots {
     private final String group;
     private final StateStanding standing;
     private final KeptEpochs keptEpochs;
-    private final EpochHost epochs;
+    private final LongPredicate isLarge;
     private final int groupId;
     private final SnapshotSchedule schedule;
     private final WantedSnapshots wanted;
@@ -78,31 +81,32 @@ final class DueSnapshots {
     private volatile boolean ownStructure;
 
     /** {@code ended} gets the outcome of each snapshot, on any thread. */
-    DueSnapshots(ReplicaContext context, Consumer<Event> ended) {
-        HostSetup setup = context.setup();
-        this.store = context.store();
-        this.standing = context.parts().standing;
-        this.keptEpochs = context.parts().keptEpochs;
-        this.groupId = context.groupId();
-        this.epochs = context.parts().node.epochs();
-        this.group = context.group().name();
+    DueSnapshots(
+            ReplicaEpoch epoch, GroupHealth health, GroupStorage storage, GroupLoops loops, Consumer<Event> ended) {
+        HostSetup setup = epoch.setup();
+        this.store = storage.store;
+        this.standing = health.standing;
+        this.keptEpochs = storage.keptEpochs;
+        this.groupId = epoch.groupId();
+        this.isLarge = storage::isLarge;
+        this.group = epoch.group().name();
         this.stride = setup.protocol().snapshotStride(setup.settings());
         this.schedule = new SnapshotSchedule(setup.epoch(), stride, Pace.NONE);
         this.wanted = new WantedSnapshots(stride);
-        this.views = new ViewThread(context, "snapshot");
+        this.views = new ViewThread(health, loops, "snapshot");
         this.writer = new SnapshotWriter(
-                context.store(),
-                task -> (ownStructure ? views : context.pool()).execute(task),
-                context.readLoop(),
+                storage.store,
+                task -> (ownStructure ? views : epoch.pool()).execute(task),
+                storage.readLoop,
                 setup.runtime().clock(),
                 setup.settings(),
                 this::written);
-        this.loop = context.parts().loop("apply");
-        this.epochBoundary = context.boundary().index();
+        this.loop = loops.of("apply");
+        this.epochBoundary = epoch.boundary().index();
         this.genesis = setup.genesis().withoutClients();
         this.used = setup.protocol().compacts();
         this.ended = ended;
-        this.changes = context.group().changes();
+        this.changes = epoch.group().changes();
     }
 
     /** The protocol does not hear of the base: its log begins there anyway. In the pool. */
@@ -374,7 +378,7 @@ final class DueSnapshots {
         Manifest saved = store.saved();
         if (changes == null
                 || saved == null
-                || !(epochs.isLarge(saved.bytes()) || store.hasMovedSince(markedIndex, saved))) {
+                || !(isLarge.test(saved.bytes()) || store.hasMovedSince(markedIndex, saved))) {
             return;
         }
         try {
@@ -394,7 +398,7 @@ final class DueSnapshots {
             store.changesOf(saved).restore(changes);
         }
         // A store alone owes no snapshot, because each one shortens the log for absent members.
-        if (epochs.isLarge(saved.heapBytes()) || store.hasMovedSince(markedIndex, saved)) {
+        if (isLarge.test(saved.heapBytes()) || store.hasMovedSince(markedIndex, saved)) {
             debt.owe(saved.index());
         }
     }

@@ -1,23 +1,26 @@
 package io.concordat.engine.internal.execution.apply;
 
+import io.concordat.engine.internal.context.NodeBuffers;
 import io.concordat.engine.internal.context.NodeShares;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 
 /** The heap in which a group's snapshots and readers may keep values that commands have replaced. Thread-safe. */
 final class FrozenRoom {
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final NodeBuffers buffers;
     private final long stateLimit;
 
-    FrozenRoom(ReplicaContext context) {
-        this.context = context;
-        this.stateLimit = context.setup().epoch().limitsOf(context.groupId()).state();
+    FrozenRoom(ReplicaEpoch epoch, NodeBuffers buffers) {
+        this.epoch = epoch;
+        this.buffers = buffers;
+        this.stateLimit = epoch.setup().epoch().limitsOf(epoch.groupId()).state();
     }
 
     long bytes(long stateBytes) {
-        NodeShares shares = context.shares();
+        NodeShares shares = buffers.shares();
         // The protocol uses the other half of the cache for entries.
         return shares.cacheBytes() / 2
-                + context.setup().facts().spareHeapBytes() / shares.groups()
+                + epoch.setup().facts().spareHeapBytes() / shares.groups()
                 + Math.max(0, stateLimit - stateBytes);
     }
 }

@@ -1,6 +1,8 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupCounters;
+import io.concordat.engine.internal.context.GroupLoops;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.usage.GroupUsage;
 import io.concordat.runtime.HostRuntime.Loop;
@@ -16,7 +18,8 @@ public final class MachineGauges {
 
     public final RoomWatch room;
 
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final GroupCounters counters;
     private final ApplyLoop loop;
     private final GroupUsage usage;
     private final Supplier<GroupMachine> current;
@@ -32,21 +35,23 @@ public final class MachineGauges {
     private volatile long clusterNanos;
 
     /** Each refresh asks {@code sampled} whether the state has its sample. Until then the group is not idle. */
-    MachineGauges(ReplicaContext context, ApplyLoop loop, Supplier<GroupMachine> current, BooleanSupplier sampled) {
-        this.context = context;
+    MachineGauges(
+            ReplicaEpoch epoch,
+            GroupCounters counters,
+            ApplyLoop loop,
+            Supplier<GroupMachine> current,
+            BooleanSupplier sampled) {
+        this.epoch = epoch;
+        this.counters = counters;
         this.loop = loop;
-        this.usage = context.usage();
+        this.usage = loop.usage;
         this.current = current;
         this.sampled = sampled;
         GroupMachine first = current.get();
         this.clusterNanos = first.effectiveNanos();
         this.metrics = first.metrics();
         this.room = new RoomWatch(
-                context.group().name(),
-                context.setup().epoch(),
-                first.useOfGroup(),
-                first.useOfFullestClients(),
-                metrics);
+                epoch.group().name(), epoch.setup().epoch(), first.useOfGroup(), first.useOfFullestClients(), metrics);
     }
 
     void start() {
@@ -59,12 +64,10 @@ public final class MachineGauges {
         SortedMap<String, Long> before = metrics;
         readMetrics();
         busyNanosSinceMetrics = 0;
-        long now = context.parts().node.now();
-        context.parts().counters.views.sample(context.group().name(), machine.keyedStore(), now);
+        long now = epoch.now();
+        counters.views.sample(epoch.group().name(), machine.keyedStore(), now);
         room.refresh(machine.useOfGroup(), machine.useOfFullestClients(), metrics);
-        boolean idle = sampled.getAsBoolean()
-                && metrics.equals(before)
-                && context.parts().sleeps();
+        boolean idle = sampled.getAsBoolean() && metrics.equals(before) && GroupLoops.sleeps(epoch.groupId());
         Loop.Timer next = loop.schedule(idle ? IDLE_REFRESH_NANOS : REFRESH_NANOS, this::refresh);
         idleRefresh = idle ? next : null;
     }

@@ -2,7 +2,7 @@ package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.context.ClientFrames;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.BundleResult;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 /** The checks and replies of queries, which are the same with and without readers. Confined to the applying loop. */
 final class QueryRules {
     private final ClientFrames frames;
-    private final StateStanding standing;
+    final StateStanding standing;
     private final Clock clock;
     private final int mostBytes;
     private final Runnable asked;
@@ -27,11 +27,11 @@ final class QueryRules {
     private final SlowQueries slowQueries = new SlowQueries();
 
     /** {@code asked} runs for each query that is due. */
-    QueryRules(ReplicaContext context, Runnable asked, CallBooking booking) {
-        this.frames = context.frames();
-        this.standing = context.parts().standing;
-        this.clock = context.clock();
-        this.mostBytes = context.mostReplyBytes();
+    QueryRules(ReplicaEpoch epoch, StateStanding standing, Runnable asked, CallBooking booking) {
+        this.frames = epoch.frames();
+        this.standing = standing;
+        this.clock = epoch.clock();
+        this.mostBytes = epoch.mostReplyBytes();
         this.asked = asked;
         this.booking = booking;
     }

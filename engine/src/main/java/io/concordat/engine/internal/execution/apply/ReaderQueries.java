@@ -3,7 +3,7 @@ package io.concordat.engine.internal.execution.apply;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.context.ClientFrames;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.context.Trust;
 import io.concordat.engine.internal.execution.GroupMachine;
@@ -43,11 +43,11 @@ final class ReaderQueries {
             + " start took too much heap; read less at once, or raise jvm.heap";
 
     /** {@code snapshotBytes}: the heap that only an unfinished snapshot holds. */
-    record Group(ApplyLoop loop, Supplier<GroupMachine> machine, LongSupplier snapshotBytes) {}
+    record Group(ApplyLoop loop, Supplier<GroupMachine> machine, LongSupplier snapshotBytes, FrozenRoom room) {}
 
     private record Question(QueryCaller caller, Bytes query) {}
 
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
     private final StateStanding standing;
     private final ReaderPool pool;
     private final GroupReaders readers;
@@ -75,17 +75,17 @@ final class ReaderQueries {
         int queries;
     }
 
-    ReaderQueries(ReplicaContext context, GroupReaders readers, Group group, QueryRules rules) {
-        this.context = context;
-        this.standing = context.parts().standing;
-        this.pool = context.readerPool();
+    ReaderQueries(ReplicaEpoch epoch, ReaderPool readerPool, GroupReaders readers, Group group, QueryRules rules) {
+        this.epoch = epoch;
+        this.standing = rules.standing;
+        this.pool = readerPool;
         this.readers = readers;
         this.loop = group.loop;
         this.machine = group.machine;
         this.rules = rules;
-        this.pinned = new PinnedHeap(new FrozenRoom(context), group.snapshotBytes);
+        this.pinned = new PinnedHeap(group.room, group.snapshotBytes);
         // One client can take half, which is what a connection would hold.
-        this.answerBytes = new Budget(2L * context.limits().connectionOutboundBytes());
+        this.answerBytes = new Budget(2L * epoch.limits().connectionOutboundBytes());
     }
 
     /** Whether the answer to an earlier copy will serve this one too. */
@@ -95,11 +95,11 @@ final class ReaderQueries {
 
     /** Directly after the query's batch. Returns false if no reader could answer an earlier copy. */
     boolean takeOrdered(Bundle bundle, OrderedQuery awaited) {
-        Read query = awaited.atItsSlot(bundle, context.clock().monotonicNanos());
+        Read query = awaited.atItsSlot(bundle, epoch.clock().monotonicNanos());
         if (copies.foundNoReader(query)) {
             return false;
         }
-        if (!skips(query) && query.takeShare(context.frames()) && rules.admits(query, machine.get())) {
+        if (!skips(query) && query.takeShare(epoch.frames()) && rules.admits(query, machine.get())) {
             add(query);
             submit();
         }
@@ -177,8 +177,8 @@ final class ReaderQueries {
     /** These ends are local, so no refusal is final: under PBFT, f faulty members could repeat it to end the call. */
     private void withoutAnswer(Read query, End how) {
         switch (how) {
-            case DONE -> query.answer(query.refusal(context.frames(), ClientFrames.NO_ROOM_FOR_ANSWER));
-            case LATE, DISPLACED -> query.refuseAsLate(context.frames());
+            case DONE -> query.answer(query.refusal(epoch.frames(), ClientFrames.NO_ROOM_FOR_ANSWER));
+            case LATE, DISPLACED -> query.refuseAsLate(epoch.frames());
             case OVERDUE -> rules.refuse(query, ErrorCode.BUSY, OVERDUE);
             case SUPERSEDED -> rules.refuse(query, ErrorCode.BUSY, "the same query was ordered meanwhile");
             case EVICTED -> rules.refuse(query, ErrorCode.BUSY, EVICTED);

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.GroupLoops;
+import io.concordat.engine.internal.context.PeerOutput;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
 import io.concordat.runtime.internal.OutboxPage;
@@ -14,7 +15,8 @@ import java.util.TreeMap;
 final class RelayAnswers {
     private static final long NOTE_NANOS = 20_000_000;
 
-    private final GroupParts parts;
+    private final GroupLoops loops;
+    private final PeerOutput peers;
     private final DivergenceWatch divergence;
 
     /** Only the outboxes that a relay has read, so that other members and groups pay nothing. */
@@ -22,8 +24,9 @@ final class RelayAnswers {
 
     private long nextNoteNanos;
 
-    RelayAnswers(GroupParts parts, DivergenceWatch divergence) {
-        this.parts = parts;
+    RelayAnswers(GroupLoops loops, PeerOutput peers, DivergenceWatch divergence) {
+        this.loops = loops;
+        this.peers = peers;
         this.divergence = divergence;
     }
 
@@ -40,7 +43,7 @@ final class RelayAnswers {
     /** The next round of fingerprints may be a second away. Releases before 0.12 ignore the request. */
     private void askVoters(long index) {
         Fingerprint wanted = new Fingerprint(Fingerprint.KEYED_WANTED, index, 0);
-        parts.loop.execute(() -> divergence.voters().forEach(voter -> parts.peers.send(voter, wanted)));
+        loops.protocol.execute(() -> divergence.voters().forEach(voter -> peers.send(voter, wanted)));
     }
 
     /** Under load, a read waits behind the committed commands. With notes only at reads, a message would wait twice. */

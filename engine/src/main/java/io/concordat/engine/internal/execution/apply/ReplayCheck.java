@@ -4,8 +4,12 @@ import io.concordat.api.Condition;
 import io.concordat.batch.LogEntry;
 import io.concordat.change.internal.ReplaySettings;
 import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.context.ConfirmedStates;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupStorage;
+import io.concordat.engine.internal.context.LocalReads;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.context.Trust.Replay;
 import io.concordat.engine.internal.context.Trust.Use;
@@ -32,7 +36,11 @@ import org.slf4j.Logger;
 public final class ReplayCheck {
     private static final Logger LOG = Logs.of(ReplayCheck.class);
 
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final GroupHealth health;
+    private final GroupStorage storage;
+    private final LocalReads localReads;
+    private final HostSetup local;
     private final StateStanding standing;
     private final ConfirmedStates confirmed;
     private final DivergenceWatch divergence;
@@ -52,29 +60,40 @@ public final class ReplayCheck {
     /** The index of the saved state if the start has begun with it, without a replay. */
     private volatile long beganAt;
 
-    ReplayCheck(ReplicaContext context, DivergenceWatch divergence, DueSnapshots snapshots, MachineCalls calls) {
-        this.context = context;
-        this.standing = context.parts().standing;
-        this.confirmed = context.parts().node.confirmed();
-        this.divergence = divergence;
-        this.snapshots = snapshots;
-        this.calls = calls;
-        this.changes = context.group().changes();
-        this.enabled = !OldEpochRules.replaysUnchecked(context.setup().epoch().revision());
+    record Parts(
+            LocalReads localReads,
+            HostSetup local,
+            DivergenceWatch divergence,
+            DueSnapshots snapshots,
+            MachineCalls calls) {}
+
+    ReplayCheck(ReplicaEpoch epoch, GroupHealth health, GroupStorage storage, Parts parts) {
+        this.epoch = epoch;
+        this.health = health;
+        this.storage = storage;
+        this.localReads = parts.localReads();
+        this.local = parts.local();
+        this.standing = health.standing;
+        this.confirmed = health.confirmed;
+        this.divergence = parts.divergence();
+        this.snapshots = parts.snapshots();
+        this.calls = parts.calls();
+        this.changes = epoch.group().changes();
+        this.enabled = !OldEpochRules.replaysUnchecked(epoch.setup().epoch().revision());
     }
 
     /** Execution continues from a stored state at {@code index}. */
     void begins(long index) {
-        long tail = context.opened().tail().index();
+        long tail = epoch.opened().tail().index();
         // The group may never have the entries again that a log has lost.
-        if (confirmed.indexOf(context.groupId()) > tail) {
-            confirmed.forget(context.groupId());
+        if (confirmed.indexOf(epoch.groupId()) > tail) {
+            confirmed.forget(epoch.groupId());
         }
-        expected = confirmed.of(context.groupId());
-        Manifest found = context.store().saved();
+        expected = confirmed.of(epoch.groupId());
+        Manifest found = storage.store.saved();
         saved = found != null && found.index() <= tail && !wouldSplitMembers(found) ? found : null;
         beganAt = saved != null && saved.index() == index ? index : 0;
-        long last = Math.max(confirmed.indexOf(context.groupId()), saved == null ? 0 : saved.index());
+        long last = Math.max(confirmed.indexOf(epoch.groupId()), saved == null ? 0 : saved.index());
         until = enabled && last > index ? last : 0;
         if (until > 0) {
             standing.replayIsPending();
@@ -86,22 +105,21 @@ public final class ReplayCheck {
      * each member, so each would keep another part of the old results.
      */
     private boolean wouldSplitMembers(Manifest state) {
-        long index = confirmed.indexOf(context.groupId());
+        long index = confirmed.indexOf(epoch.groupId());
         return state.index() < index && accepts(index) && !divergence.alone();
     }
 
     private boolean accepts(long index) {
-        return ReplaySettings.accepts(
-                context.parts().node.setup().settings(), context.group().name(), index);
+        return ReplaySettings.accepts(local.settings(), epoch.group().name(), index);
     }
 
     /** The first entry of an epoch holds no command, and is executed even without a quorum. */
     void executes(LogEntry entry) {
         if (standing.replay() == Replay.PENDING
-                && entry.index() > context.boundary().index() + 1) {
+                && entry.index() > epoch.boundary().index() + 1) {
             standing.replayRuns();
             holdChanges(true);
-            context.parts().localReads.reached(-1);
+            localReads.reached(-1);
         }
     }
 
@@ -134,7 +152,7 @@ public final class ReplayCheck {
                         + " continues from the state of that stop, so earlier results stand. The state machine"
                         + " was changed without a new version(), or is not deterministic. Members whose code differs"
                         + " may still diverge: see \"Deploy a bug fix\" in docs/use/machine-failures.md.",
-                context.group().name(),
+                epoch.group().name(),
                 entry.index());
         needsSaved = differs;
         differs = false;
@@ -177,11 +195,11 @@ public final class ReplayCheck {
 
     private boolean intact(Manifest state) {
         try {
-            return LoadedSnapshot.keepOrCondemn(context.store(), state);
+            return LoadedSnapshot.keepOrCondemn(storage.store, state);
         } catch (IOException e) {
             LOG.error(
                     "group {}: the saved state cannot be read: {}",
-                    context.group().name(),
+                    epoch.group().name(),
                     e.getMessage());
             return false;
         }
@@ -203,7 +221,7 @@ public final class ReplayCheck {
     }
 
     private void refuseUnlessAccepted(long index) {
-        String group = context.group().name();
+        String group = epoch.group().name();
         if (accepts(index)) {
             LOG.warn(
                     "group {}: executing the log again has changed the results of commands up to index {}, and {}"
@@ -214,18 +232,17 @@ public final class ReplayCheck {
             if (resumedAt == 0) {
                 dropSaved();
             }
-            confirmed.forget(context.groupId());
+            confirmed.forget(epoch.groupId());
             return;
         }
         standing.rewrittenAt(index);
         if (changes != null) {
             changes.suspend();
         }
-        String refusal = ReplaySettings.refusal(
-                group, index, context.parts().counters.failures.undecodableCommands());
-        context.conditions().raise(Condition.STATES_DIFFER, refusal);
+        String refusal = ReplaySettings.refusal(group, index, health.counters.failures.undecodableCommands());
+        health.conditions.raise(Condition.STATES_DIFFER, refusal);
         if (divergence.voters().isEmpty()) {
-            context.fail(refusal);
+            health.fail(refusal);
         } else {
             LOG.error(
                     "group {}: this member serves nothing unless other members repair it, because {}", group, refusal);
@@ -268,18 +285,17 @@ public final class ReplayCheck {
 
     /** Whether the results up to {@code index} are confirmed, or are those of the code before. Any thread. */
     public boolean upholds(long index) {
-        return Math.max(Math.max(beganAt, resumedAt), confirmed.indexOf(context.groupId())) >= index;
+        return Math.max(Math.max(beganAt, resumedAt), confirmed.indexOf(epoch.groupId())) >= index;
     }
 
     /** Stores what a quorum has confirmed by now, as far as a restart would execute it. Any thread. */
     public void recordConfirmed() {
         if (trustsState()) {
             // Without the base, a restart executes the epoch before, and must check that before it writes the base.
-            long kept = snapshots.baseIsWritten() ? 0 : context.boundary().index();
+            long kept = snapshots.baseIsWritten() ? 0 : epoch.boundary().index();
             for (Fingerprint each : divergence.confirmed()) {
-                if (each.index() > context.boundary().index() + 1
-                        && each.index() <= context.parts().log.durable()) {
-                    confirmed.advance(context.groupId(), each, kept);
+                if (each.index() > epoch.boundary().index() + 1 && each.index() <= storage.log.durable()) {
+                    confirmed.advance(epoch.groupId(), each, kept);
                 }
             }
         }
@@ -291,8 +307,8 @@ public final class ReplayCheck {
      */
     public void dropDoubtedState() {
         if (standing.replay() == Replay.DONE && !standing.allows(Use.SAVE) && !needsSaved) {
-            context.readLoop().execute(() -> {
-                Manifest state = context.store().saved();
+            storage.readLoop.execute(() -> {
+                Manifest state = storage.store.saved();
                 if (state != null && !allPartsConfirmedFrom(state.index())) {
                     dropSaved();
                 }
@@ -302,7 +318,7 @@ public final class ReplayCheck {
 
     private void dropSaved() {
         try {
-            context.store().dropSaved();
+            storage.store.dropSaved();
         } catch (IOException e) {
             LOG.debug("the saved state is deleted later: {}", e.getMessage());
         }
@@ -314,7 +330,7 @@ public final class ReplayCheck {
     }
 
     private boolean allPartsConfirmedFrom(long index) {
-        return confirmed.of(context.groupId()).stream()
+        return confirmed.of(epoch.groupId()).stream()
                         .mapToLong(Fingerprint::index)
                         .min()
                         .orElse(0)

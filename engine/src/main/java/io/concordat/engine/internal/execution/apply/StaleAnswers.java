@@ -4,7 +4,6 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.context.LocalReads;
-import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.GroupMachine;
@@ -27,9 +26,9 @@ final class StaleAnswers implements LocalReads.State {
 
     /** {@code running} returns null once the replica has stopped, which may be in the middle of a command. */
     StaleAnswers(
-            ReplicaContext context, MachineCalls calls, RelayAnswers relays, Supplier<@Nullable GroupMachine> running) {
+            StateStanding standing, MachineCalls calls, RelayAnswers relays, Supplier<@Nullable GroupMachine> running) {
 
-        this.standing = context.parts().standing;
+        this.standing = standing;
         this.calls = calls;
         this.relays = relays;
         this.running = running;

@@ -1,6 +1,5 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.engine.internal.context.ReplicaContext;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.FrozenGroup;
@@ -20,17 +19,14 @@ final class StateSampling {
     private final StateSamples structures;
     private final StateSamples hashes;
 
+    record Parts(StateStanding standing, StateHasher hasher, DivergenceWatch divergence) {}
+
     /** {@code state} gives null when the user's machine fails. */
-    StateSampling(
-            ReplicaContext context,
-            StateHasher hasher,
-            DivergenceWatch divergence,
-            FingerprintRule rule,
-            Supplier<@Nullable FrozenGroup> state) {
-        this.standing = context.parts().standing;
-        this.divergence = divergence;
+    StateSampling(Clock clock, Parts parts, FingerprintRule rule, Supplier<@Nullable FrozenGroup> state) {
+        this.standing = parts.standing();
+        this.divergence = parts.divergence();
+        StateHasher hasher = parts.hasher();
         this.state = state;
-        Clock clock = context.clock();
         this.structures = new StateSamples(
                 clock, hasher, divergence.structure, this::freezeStructure, frozen -> frozen.ownFingerprint(rule));
         this.hashes =

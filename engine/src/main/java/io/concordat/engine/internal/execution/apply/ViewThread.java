@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupLoops;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.concurrent.Executor;
@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
  * groups need for signatures. Most machines have no such structure, so the thread starts at its first use. Thread-safe.
  */
 final class ViewThread implements Executor {
-    private final GroupParts parts;
+    private final GroupLoops loops;
     private final String purpose;
     private final MachineCalls calls;
     private @Nullable Loop loop;
     private boolean stopped;
 
-    ViewThread(ReplicaContext context, String purpose) {
-        this.parts = context.parts();
+    ViewThread(GroupHealth health, GroupLoops loops, String purpose) {
+        this.loops = loops;
         this.purpose = purpose;
-        this.calls = new MachineCalls(context.group().name(), context.parts().counters.failures);
+        this.calls = new MachineCalls(health.name, health.counters.failures);
     }
 
     MachineCalls calls() {
@@ -31,7 +31,7 @@ final class ViewThread implements Executor {
     @Override
     public synchronized void execute(Runnable task) {
         if (loop == null && !stopped) {
-            loop = parts.loop(purpose);
+            loop = loops.of(purpose);
         }
         if (loop != null) {
             loop.execute(task);

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.order.idle;
 
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.context.NodeBuffers;
 import io.concordat.engine.internal.context.PeerIncarnations;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -12,9 +13,13 @@ public final class IdleGroups {
     /** The groups that are {@link Activity#BUSY}. */
     final AtomicInteger busyGroups = new AtomicInteger();
 
+    final PeerIncarnations incarnations;
+    final NodeBuffers buffers;
     private final SharedHeartbeats heartbeats;
 
-    public IdleGroups(HostSetup setup, PeerIncarnations incarnations, int electionTurns) {
+    public IdleGroups(HostSetup setup, PeerIncarnations incarnations, NodeBuffers buffers, int electionTurns) {
+        this.incarnations = incarnations;
+        this.buffers = buffers;
         this.turns = new ElectionTurns(electionTurns);
         this.readingDelay = new ReadingDelay(setup.runtime().clock(), setup.transport()::afterReading);
         this.heartbeats = new SharedHeartbeats(setup, incarnations);

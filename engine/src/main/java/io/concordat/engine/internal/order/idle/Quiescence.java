@@ -5,8 +5,12 @@ import io.concordat.bytes.Hash;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Membership;
 import io.concordat.config.internal.FaultModel;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.NodeBuffers;
+import io.concordat.engine.internal.context.PeerIncarnations;
+import io.concordat.engine.internal.context.ReplicaEpoch;
+import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.protocol.Protocol;
+import io.concordat.runtime.HostRuntime.Loop;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -18,9 +22,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Quiescence {
 
-    private final ReplicaContext context;
+    final ReplicaEpoch epoch;
+    private final PeerIncarnations incarnations;
+    private final NodeBuffers buffers;
     private final Protocol protocol;
     private final BooleanSupplier unoccupied;
+    private final Loop loop;
     private final Runnable wake;
     private final SharedHeartbeats heartbeats;
 
@@ -37,17 +44,16 @@ public final class Quiescence {
      * @param wake must lead to a call of {@link #agreement} on the loop; any thread
      */
     public Quiescence(
-            ReplicaContext context,
-            SharedHeartbeats heartbeats,
-            Protocol protocol,
-            BooleanSupplier unoccupied,
-            Runnable wake) {
-        this.context = context;
+            ReplicaEpoch epoch, IdleGroups groups, Protocol protocol, BooleanSupplier unoccupied, ReplicaLoop replica) {
+        this.epoch = epoch;
+        this.incarnations = groups.incarnations;
+        this.buffers = groups.buffers;
         this.protocol = protocol;
         this.unoccupied = unoccupied;
-        this.wake = wake;
-        this.heartbeats = heartbeats;
-        this.needsAll = context.setup().epoch().revision() < Revisions.SLEEP_WITH_QUORUM;
+        this.loop = replica.loop;
+        this.wake = () -> replica.post(() -> {});
+        this.heartbeats = groups.heartbeats();
+        this.needsAll = epoch.setup().epoch().revision() < Revisions.SLEEP_WITH_QUORUM;
     }
 
     /** Before a step: gives the protocol the shared heartbeats that it has missed. Returns whether it has slept. */
@@ -72,8 +78,8 @@ public final class Quiescence {
             state = present;
         }
         if (announced == null && !state.isEmpty()) {
-            announced = new QuiescentGroup(context.groupId(), hash(), wake);
-            heartbeats.announce(announced, context.parts().loop, restNanos);
+            announced = new QuiescentGroup(epoch.groupId(), hash(), wake);
+            heartbeats.announce(announced, loop, restNanos);
         }
     }
 
@@ -103,7 +109,7 @@ public final class Quiescence {
     }
 
     private List<Long> present() {
-        boolean free = context.shares().groups() <= SharedHeartbeat.MOST_STATES && unoccupied.getAsBoolean();
+        boolean free = buffers.shares().groups() <= SharedHeartbeat.MOST_STATES && unoccupied.getAsBoolean();
         return free ? protocol.quiescentState() : List.of();
     }
 
@@ -112,18 +118,18 @@ public final class Quiescence {
         int voters = 0;
         int equal = 0;
         boolean oneDiffers = false;
-        for (Membership.Member voter : context.setup().genesis().members()) {
+        for (Membership.Member voter : epoch.setup().genesis().members()) {
             int node = voter.node();
             voters++;
-            if (node == context.self() || agreeing.contains(node)) {
+            if (node == epoch.self() || agreeing.contains(node)) {
                 equal++;
             } else if (node == leader) {
                 return AgreeingVoters.TOO_FEW;
             } else {
-                oneDiffers |= context.incarnations().connection(node) != null && !doesWithout(node);
+                oneDiffers |= incarnations.connection(node) != null && !doesWithout(node);
             }
         }
-        boolean quorum = voters - equal <= FaultModel.of(context.everyMember()).tolerated(voters);
+        boolean quorum = voters - equal <= FaultModel.of(epoch.everyMember()).tolerated(voters);
         if (!quorum || (oneDiffers && needsAll)) {
             return AgreeingVoters.TOO_FEW;
         }
@@ -135,11 +141,11 @@ public final class Quiescence {
      * it as their primary. Under Raft, those come first anyway.
      */
     private boolean doesWithout(int node) {
-        return context.everyMember() && !needsAll && heartbeats.doWithout(node);
+        return epoch.everyMember() && !needsAll && heartbeats.doWithout(node);
     }
 
     private long hash() {
-        ByteWriter all = new ByteWriter(64).raw(context.groupContext().prefix());
+        ByteWriter all = new ByteWriter(64).raw(epoch.groupContext().prefix());
         state.forEach(all::u64);
         return Hash.of(all.toBytes()).bytes().u64(0);
     }

@@ -1,8 +1,7 @@
 package io.concordat.engine.internal.order.idle;
 
-import io.concordat.api.Condition;
-import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupLoops;
+import io.concordat.engine.internal.context.PeerIncarnations;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.TurnRule;
 import io.concordat.runtime.HostRuntime.Loop;
@@ -30,7 +29,8 @@ public final class Ticker {
     /** A timer of the state machine or of a session counts as work so long before it is due. */
     private static final long NEAR_NANOS = 1_000_000_000L;
 
-    private final GroupParts parts;
+    private final GroupLoops loops;
+    private final PeerIncarnations incarnations;
     private final Protocol protocol;
     private final Quiescence quiescence;
     private final Owner owner;
@@ -54,26 +54,29 @@ public final class Ticker {
         /** Whether a request waits. */
         boolean isAskedFor();
 
+        boolean lacksQuorum();
+
         /** Must lead to {@link #ticked}. {@code due}: when the tick was due. */
         void tick(long due);
     }
 
     /** Starts nothing. */
-    public Ticker(ReplicaContext context, IdleGroups groups, Protocol protocol, Quiescence quiescence, Owner owner) {
-        this.parts = context.parts();
+    public Ticker(GroupLoops loops, IdleGroups groups, Protocol protocol, Quiescence quiescence, Owner owner) {
+        this.loops = loops;
+        this.incarnations = groups.incarnations;
         this.groups = groups;
         this.protocol = protocol;
         this.quiescence = quiescence;
         this.owner = owner;
         this.turn = new ElectionTurn(
-                groups.turns, context.setup().protocol()::turnRule, () -> parts.loop.execute(this::check));
-        this.busyUntil = parts.node.now() + (parts.sleeps() ? 0 : BUSY_NANOS);
+                groups.turns, quiescence.epoch.setup().protocol()::turnRule, () -> loops.protocol.execute(this::check));
+        this.busyUntil = loops.now() + (loops.sleeps() ? 0 : BUSY_NANOS);
     }
 
     /** Any thread. */
     public void start() {
-        due = parts.node.now() + TICK_NANOS;
-        parts.loop.schedule(TICK_NANOS, this::run);
+        due = loops.now() + TICK_NANOS;
+        loops.protocol.schedule(TICK_NANOS, this::run);
     }
 
     public void stop() {
@@ -91,11 +94,11 @@ public final class Ticker {
 
     /** A client needs the leader of this group, and this replica is not the leader. Any thread. */
     public void demanded() {
-        turn.demanded(parts.node.now());
+        turn.demanded(loops.now());
         if (activity == Activity.QUEUED) {
-            parts.loop.execute(this::check);
+            loops.protocol.execute(this::check);
         } else if (activity == Activity.ASLEEP) {
-            parts.loop.execute(this::tickOnce);
+            loops.protocol.execute(this::tickOnce);
         }
     }
 
@@ -108,7 +111,7 @@ public final class Ticker {
 
     private void wake() {
         become(Activity.WAKING);
-        reschedule(Math.max(0, Math.min(TICK_NANOS, due - parts.node.now())));
+        reschedule(Math.max(0, Math.min(TICK_NANOS, due - loops.now())));
     }
 
     /** The cluster time of the next timer of the state machine or of a session. It keeps its precision. */
@@ -130,13 +133,13 @@ public final class Ticker {
         return activity;
     }
 
-    /** See {@link GroupParts#untilNext}. */
+    /** See {@link GroupLoops#untilNext}. */
     public long untilNext(long periodNanos) {
-        return parts.untilNext(periodNanos);
+        return loops.untilNext(periodNanos);
     }
 
     public void ticked(long now) {
-        long rest = parts.sleeps() ? rest() : 0;
+        long rest = loops.sleeps() ? rest() : 0;
         quiescence.ticked(rest);
         if (rest > 0 && !quiescence.hasQuiescentState() && protocol.status().leader() != 0) {
             turn.cannotSleep(now, protocol.status());
@@ -155,13 +158,13 @@ public final class Ticker {
         }
         long rest = rest();
         AgreeingVoters agreement = rest > 0 ? quiescence.agreement() : AgreeingVoters.TOO_FEW;
-        boolean sleeps = parts.sleeps() && turn.sleeps(parts.node.now(), protocol.status(), agreement);
+        boolean sleeps = loops.sleeps() && turn.sleeps(loops.now(), protocol.status(), agreement);
         if (sleeps) {
             quiescence.asleep();
         }
         if (sleeps && activity == Activity.RESTING) {
             become(Activity.ASLEEP);
-            reschedule(Math.min(parts.untilNext(LONGEST_SLEEP_NANOS), untilDeadline() - rest));
+            reschedule(Math.min(loops.untilNext(LONGEST_SLEEP_NANOS), untilDeadline() - rest));
         } else if (rest == 0 || (!sleeps && activity == Activity.ASLEEP)) {
             wake();
         }
@@ -170,25 +173,25 @@ public final class Ticker {
     /** The peers have waited for their turns too, and need a moment to answer the first beat. */
     private void excuseSilentPeers() {
         if (queuedWithLeader) {
-            parts.node.incarnations().connected().forEach(node -> protocol.heardFrom(node, parts.node.now()));
+            incarnations.connected().forEach(node -> protocol.heardFrom(node, loops.now()));
         }
     }
 
     private boolean mayTick() {
-        return !parts.sleeps() || turn.permits(parts.node.now(), protocol.status(), hasNoWork());
+        return !loops.sleeps() || turn.permits(loops.now(), protocol.status(), hasNoWork());
     }
 
     private boolean hasNoWork() {
-        return parts.node.now() - busyUntil >= 0 && untilDeadline() > NEAR_NANOS && !owner.isAskedFor();
+        return loops.now() - busyUntil >= 0 && untilDeadline() > NEAR_NANOS && !owner.isAskedFor();
     }
 
     private long rest() {
-        long nanos = parts.node.now() - busyUntil >= 0 ? protocol.idleNanos() : 0;
+        long nanos = loops.now() - busyUntil >= 0 ? protocol.idleNanos() : 0;
         return nanos > TICK_NANOS && untilDeadline() > nanos ? nanos : 0;
     }
 
     private long untilDeadline() {
-        return deadline - Math.max(0, protocol.proposableTime(parts.node.now()));
+        return deadline - Math.max(0, protocol.proposableTime(loops.now()));
     }
 
     private void run() {
@@ -197,8 +200,7 @@ public final class Ticker {
         }
         if (!mayTick()) {
             become(Activity.QUEUED);
-            queuedWithLeader =
-                    turn.rule(protocol.status()) == TurnRule.TO_IDLE && !parts.conditions.holds(Condition.NO_QUORUM);
+            queuedWithLeader = turn.rule(protocol.status()) == TurnRule.TO_IDLE && !owner.lacksQuorum();
             watchDeadline();
             return;
         }
@@ -208,7 +210,7 @@ public final class Ticker {
 
         protocol.readsLate(groups.readingDelay.nanos());
         owner.tick(due);
-        schedule(rest == 0 ? busyTickNanos(busyGroups) : parts.untilNext(rest));
+        schedule(rest == 0 ? busyTickNanos(busyGroups) : loops.untilNext(rest));
     }
 
     private void become(Activity other) {
@@ -227,7 +229,7 @@ public final class Ticker {
         groups.readingDelay.measure();
         long unread = Math.min(protocol.longestTickNanos(), groups.readingDelay.nanos());
         long queued = behindOtherGroups(busyGroups);
-        long wait = queued > Math.max(TICK_NANOS, unread) ? parts.untilNext(queued) : unread;
+        long wait = queued > Math.max(TICK_NANOS, unread) ? loops.untilNext(queued) : unread;
         long untilDeadline = untilDeadline();
         return Math.max(TICK_NANOS, untilDeadline > 0 ? Math.min(wait, untilDeadline) : wait);
     }
@@ -237,7 +239,7 @@ public final class Ticker {
      * groups that wait for a hung leader are busy too, and must not delay each other's timeouts.
      */
     private long behindOtherGroups(int busyGroups) {
-        if (!parts.sleeps()) {
+        if (!loops.sleeps()) {
             return 0;
         }
         long nanos = Math.min(MOST_TICKS_JOINED, busyGroups / GROUPS_PER_TICK) * TICK_NANOS;
@@ -247,7 +249,7 @@ public final class Ticker {
             // to tick less here, because a primary may decide batches while it ignores a client.
             return protocol.catchUpIndex() > status.commitIndex() ? nanos : 0;
         }
-        boolean progresses = status.leader() != 0 && parts.node.now() - busyUntil < 0;
+        boolean progresses = status.leader() != 0 && loops.now() - busyUntil < 0;
         return progresses ? Math.min(nanos, protocol.longestTickNanos()) : 0;
     }
 
@@ -258,7 +260,7 @@ public final class Ticker {
         }
         deadlineWatch = deadline == Long.MAX_VALUE || untilDeadline() <= NEAR_NANOS
                 ? null
-                : parts.loop.schedule(Math.min(LONGEST_SLEEP_NANOS, untilDeadline() - NEAR_NANOS), () -> {
+                : loops.protocol.schedule(Math.min(LONGEST_SLEEP_NANOS, untilDeadline() - NEAR_NANOS), () -> {
                     check();
                     if (activity == Activity.QUEUED) {
                         watchDeadline();
@@ -272,7 +274,7 @@ public final class Ticker {
     }
 
     private void schedule(long delayNanos) {
-        due = parts.node.now() + delayNanos;
-        next = parts.loop.schedule(delayNanos, this::run);
+        due = loops.now() + delayNanos;
+        next = loops.protocol.schedule(delayNanos, this::run);
     }
 }

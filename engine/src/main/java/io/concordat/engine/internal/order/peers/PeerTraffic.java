@@ -12,7 +12,8 @@ import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.EpochCodec;
 import io.concordat.engine.internal.change.epoch.EpochMessage;
 import io.concordat.engine.internal.context.EnrolledKeys;
-import io.concordat.engine.internal.context.NodeParts;
+import io.concordat.engine.internal.context.NodeCrypto;
+import io.concordat.engine.internal.context.NodePeers;
 import io.concordat.engine.internal.context.PeerIncarnations;
 import io.concordat.engine.internal.context.PeerOutput;
 import io.concordat.engine.internal.context.SenderGuard;
@@ -43,7 +44,9 @@ import org.slf4j.Logger;
 public final class PeerTraffic implements PeerOutput {
     private static final Logger LOG = Logs.of(PeerTraffic.class);
 
-    private final NodeParts node;
+    private final NodePeers members;
+    private final NodeCrypto crypto;
+    private final boolean changes;
     private final HostSetup setup;
     private final Envelope.Opener engineOpener;
     private final EarlyFrames early = new EarlyFrames();
@@ -75,14 +78,16 @@ public final class PeerTraffic implements PeerOutput {
             boolean sharesSignatures,
             MessageSink sink) {}
 
-    public PeerTraffic(NodeParts node, EpochHistory known) {
-        this.node = node;
-        this.setup = node.setup();
+    public PeerTraffic(HostSetup setup, NodePeers members, NodeCrypto crypto, boolean changes, EpochHistory known) {
+        this.members = members;
+        this.crypto = crypto;
+        this.changes = changes;
+        this.setup = setup;
         this.known = known;
-        this.outbox = new PeerOutbox(setup.transport(), setup.runtime().pool(), node.shared().seals);
+        this.outbox = new PeerOutbox(setup.transport(), setup.runtime().pool(), members.seals);
         this.engineOpener = new Envelope.Opener(
                 setup.signing(),
-                node.verifier(),
+                crypto.verifier,
                 new SnapshotCodec(new EpochCodec()),
                 setup.limits(),
                 Relevance.OF_EVERYTHING);
@@ -112,8 +117,8 @@ public final class PeerTraffic implements PeerOutput {
 
     /** On an I/O thread. */
     public void received(int sender, Lane lane, Frame frame, Flow flow) {
-        if (guard(sender).cutOff(node.now())
-                || (!node.changes() && !setup.genesis().contains(sender))) {
+        if (guard(sender).cutOff(setup.runtime().clock().monotonicNanos())
+                || (!changes && !setup.genesis().contains(sender))) {
             setup.facts().refused(sender, "cut off or not enrolled");
             return;
         }
@@ -126,7 +131,7 @@ public final class PeerTraffic implements PeerOutput {
     }
 
     private PeerInbox newInbox(int sender) {
-        return new PeerInbox(node.shared().peer(sender), setup.runtime(), new PeerInbox.Check() {
+        return new PeerInbox(members.peer(sender), setup.runtime(), new PeerInbox.Check() {
             @Override
             public void run(Lane lane, Frame frame, Runnable taken) {
                 open(sender, lane, frame, taken);
@@ -148,7 +153,7 @@ public final class PeerTraffic implements PeerOutput {
     private boolean deliver(int sender, Lane lane, Frame frame, Runnable settled)
             throws MalformedException, BadSignatureException {
         Envelope envelope = Envelope.parse(frame);
-        if (envelope.kind() >= (node.changes() ? EpochMessage.FIRST_KIND : SnapshotCodec.FIRST_KIND)) {
+        if (envelope.kind() >= (changes ? EpochMessage.FIRST_KIND : SnapshotCodec.FIRST_KIND)) {
             return deliverToEngine(sender, lane, envelope, settled);
         }
         Gate now = gate;
@@ -194,7 +199,7 @@ public final class PeerTraffic implements PeerOutput {
     }
 
     private Envelope.Route from(int sender, GroupContext context) {
-        PeerIncarnations incarnations = node.incarnations();
+        PeerIncarnations incarnations = members.incarnations;
         return new Envelope.Route(
                 context, sender, incarnations.incarnationOf(sender), setup.self(), incarnations.incarnation());
     }
@@ -213,7 +218,7 @@ public final class PeerTraffic implements PeerOutput {
             if (guard(node).notable()) {
                 LOG.warn("node {} sent a message with a wrong signature: {}", node, e.getMessage());
             }
-            if (guard(node).bad(this.node.now())) {
+            if (guard(node).bad(setup.runtime().clock().monotonicNanos())) {
                 LOG.warn(
                         "node {} is cut off after too many bad signatures: its messages are ignored for a"
                                 + " while. The last error was: {}",
@@ -233,7 +238,7 @@ public final class PeerTraffic implements PeerOutput {
 
     /** Logs evidence against a member: the first time, the second, fourth, eighth and so on. On the loop. */
     public void byzantine(Effect.ReportByzantine effect) {
-        node.counters().byzantineReports.increment();
+        crypto.byzantineReports.increment();
         long count = byzantineReports.merge(effect.member(), 1L, Long::sum);
         if (Long.bitCount(count) == 1) {
             LOG.error(
@@ -271,7 +276,7 @@ public final class PeerTraffic implements PeerOutput {
     public void send(int to, Message message) {
         EpochHistory history = known;
         boolean signs = message.signed() && setup.signing();
-        Signer signer = signs ? node.signer(history, history.epoch()) : null;
+        Signer signer = signs ? crypto.signer(history, history.epoch()) : null;
         if (!signs || signer != null) {
             PeerOutbox.Origin origin = new PeerOutbox.Origin(signer, false, () -> true);
             send(origin, history.context(history.epoch()), List.of(new Effect.Send(to, message, 0)));
@@ -279,7 +284,7 @@ public final class PeerTraffic implements PeerOutput {
     }
 
     private void send(PeerOutbox.Origin origin, GroupContext context, List<Effect.Send> sends) {
-        PeerIncarnations incarnations = node.incarnations();
+        PeerIncarnations incarnations = members.incarnations;
         List<PeerOutbox.Outgoing> routed = new ArrayList<>(sends.size());
         for (Effect.Send send : sends) {
             long receiver = incarnations.incarnationOf(send.to());

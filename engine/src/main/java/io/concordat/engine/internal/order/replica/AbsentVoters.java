@@ -1,10 +1,11 @@
 package io.concordat.engine.internal.order.replica;
 
 import io.concordat.batch.LogEntry;
-import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.GroupStorage;
 import io.concordat.engine.internal.context.LogBudget;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.engine.internal.state.snapshot.Manifest;
@@ -31,7 +32,9 @@ final class AbsentVoters {
 
     private static final long NONE = Long.MAX_VALUE;
 
-    private final GroupParts parts;
+    private final ReplicaEpoch epoch;
+    private final GroupStorage storage;
+    private final StateStanding standing;
     private final Applier applier;
     private final ReplicaSnapshots snapshots;
     private final Map<Integer, Voter> voters = new TreeMap<>();
@@ -64,23 +67,26 @@ final class AbsentVoters {
     }
 
     /** Until a voter reports, it may need the whole log. What was kept before this start counts towards the bound. */
-    AbsentVoters(ReplicaContext context, ReplicaStart start, Applier applier, ReplicaSnapshots snapshots) {
-        this.parts = context.parts();
+    AbsentVoters(
+            ReplicaEpoch epoch, GroupStorage storage, ReplicaStart start, Applier applier, ReplicaSnapshots snapshots) {
+        this.epoch = epoch;
+        this.storage = storage;
+        this.standing = applier.standing;
         this.applier = applier;
         this.snapshots = snapshots;
-        this.budget = LogBudget.of(parts, context.setup().settings());
-        this.earlier = parts.hasLargeStore() ? earlierSnapshot(context, start) : LogTail.EMPTY;
+        this.budget = LogBudget.of(storage, epoch.setup().settings());
+        this.earlier = storage.hasLargeStore() ? earlierSnapshot(epoch, start) : LogTail.EMPTY;
         boolean inherits = earlier.index() > 0;
         long boundary = start.log().boundary().index();
-        long inherited = inherits ? Math.max(0, parts.log.bytesAtOpening() - budget.usualBytes()) : 0;
+        long inherited = inherits ? Math.max(0, storage.log.bytesAtOpening() - budget.usualBytes()) : 0;
         this.keptAfter = inherits ? boundary : NONE;
         applier.divergence.voters().forEach(node -> voters.put(node, new Voter(boundary, -inherited)));
     }
 
     /** The second newest snapshot, if the log reaches further back. */
-    private static LogTail earlierSnapshot(ReplicaContext context, ReplicaStart start) {
+    private LogTail earlierSnapshot(ReplicaEpoch epoch, ReplicaStart start) {
         SnapshotMark newest = ReplicaStart.protocolSnapshot(start.log(), start.restored());
-        long index = context.store().manifests().stream()
+        long index = storage.store.manifests().stream()
                 .mapToLong(Manifest::index)
                 .filter(each -> newest != null
                         && each < newest.index()
@@ -95,14 +101,14 @@ final class AbsentVoters {
         } catch (StorageException e) {
             LOG.warn(
                     "group {}: its log cannot be read: {}. Check the disk.",
-                    context.group().name(),
+                    epoch.group().name(),
                     e.getMessage());
             return LogTail.EMPTY;
         }
     }
 
     void reported(int node, long executed) {
-        parts.keptEpochs.reported(node, executed);
+        storage.keptEpochs.reported(node, executed);
         Voter voter = voters.get(node);
         if (voter != null) {
             // A restarted voter passes old indexes again, for which it has its own log.
@@ -138,7 +144,7 @@ final class AbsentVoters {
         }
         keptAfter = needed;
         // Until the next snapshot, because the protocol may need the entries a little longer. So may a repair.
-        if (releasedAt == snapshots.snapshotIndex() && !parts.standing.needsRepair()) {
+        if (releasedAt == snapshots.snapshotIndex() && !standing.needsRepair()) {
             protocol.trimLog(earlier);
         }
     }
@@ -149,12 +155,12 @@ final class AbsentVoters {
     }
 
     private long neededAfter() {
-        if (!parts.hasLargeStore()) {
+        if (!storage.hasLargeStore()) {
             return NONE;
         }
         long bound = budget.forAbsentVoter();
         long oldest = Math.max(snapshots.firstIndex() - 1, applier.applied() - LogBudget.MOST_ENTRIES);
-        long needed = parts.keptEpochs.neededAfter();
+        long needed = storage.keptEpochs.neededAfter();
         for (Voter voter : voters.values()) {
             long missedBytes = applier.debt.executedBytes() - voter.presentAtBytes;
             if (voter.absent && voter.executed >= oldest && missedBytes < bound) {

@@ -2,7 +2,9 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.engine.internal.change.epoch.EpochMessage;
 import io.concordat.engine.internal.change.epoch.SnapshotOffers;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupStorage;
+import io.concordat.engine.internal.context.PeerOutput;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.state.snapshot.Manifest;
 import io.concordat.protocol.LogWrite.LogTail;
@@ -13,31 +15,36 @@ import java.util.List;
  * base only after other voters have offered the same. Confined to the loop.
  */
 final class BaseComparison {
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final StateStanding standing;
+    private final GroupStorage storage;
+    private final PeerOutput peers;
     private final SnapshotOffers offers;
 
-    BaseComparison(ReplicaContext context) {
-        this.context = context;
-        this.offers = new SnapshotOffers(context.history());
+    BaseComparison(ReplicaEpoch epoch, StateStanding standing, GroupStorage storage, PeerOutput peers) {
+        this.epoch = epoch;
+        this.standing = standing;
+        this.storage = storage;
+        this.peers = peers;
+        this.offers = new SnapshotOffers(epoch.history());
     }
 
     void ask(List<Integer> voters) {
-        if (context.boundary().index() > 0) {
-            voters.forEach(voter -> context.parts().peers.send(voter, new EpochMessage.AskOffers()));
+        if (epoch.boundary().index() > 0) {
+            voters.forEach(voter -> peers.send(voter, new EpochMessage.AskOffers()));
         }
     }
 
     void offered(int from, EpochMessage.Offers offered) {
-        LogTail boundary = context.boundary();
-        StateStanding standing = context.parts().standing;
+        LogTail boundary = epoch.boundary();
         if (boundary.index() >= standing.cleanFrom() || standing.vouchesFor(boundary.index())) {
             return;
         }
         offers.put(from, offered.snapshots());
         SnapshotOffers.Choice theirs = offers.best(id -> id.position().equals(boundary));
         if (theirs != null) {
-            context.readLoop().execute(() -> {
-                Manifest own = context.store().base(boundary);
+            storage.readLoop.execute(() -> {
+                Manifest own = storage.store.base(boundary);
                 if (own != null && own.root().equals(theirs.id().root())) {
                     standing.baseIsRight(boundary.index());
                 }

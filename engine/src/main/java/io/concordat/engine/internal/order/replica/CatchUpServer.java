@@ -5,8 +5,11 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.change.epoch.EntrySnapshot;
 import io.concordat.engine.internal.change.epoch.EpochMessage;
-import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupLoops;
+import io.concordat.engine.internal.context.GroupStorage;
+import io.concordat.engine.internal.context.NodePeers;
+import io.concordat.engine.internal.context.PeerOutput;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.engine.internal.state.snapshot.Manifest;
 import io.concordat.engine.internal.state.snapshot.SnapshotStore;
@@ -48,7 +51,10 @@ public final class CatchUpServer {
     private static final long BURST_NANOS = 250_000_000;
     private static final long CONTACT_NANOS = 30_000_000_000L;
 
-    private final GroupParts parts;
+    private final GroupStorage storage;
+    private final GroupLoops loops;
+    private final PeerOutput peers;
+    private final NodePeers members;
     private final TreeMap<Integer, Long> busyUntil = new TreeMap<>();
     private final TreeMap<Integer, Need> needs = new TreeMap<>();
 
@@ -63,17 +69,20 @@ public final class CatchUpServer {
      * @param leader with which it can commit, 0 for none
      * @param offers whether others may get the snapshot at an index
      */
-    record Served(ReplicaContext context, long executed, long term, int leader, LongPredicate offers) {}
+    record Served(ReplicaEpoch epoch, long executed, long term, int leader, LongPredicate offers) {}
 
-    public CatchUpServer(GroupParts parts) {
-        this.parts = parts;
+    public CatchUpServer(GroupStorage storage, GroupLoops loops, PeerOutput peers, NodePeers members) {
+        this.storage = storage;
+        this.loops = loops;
+        this.peers = peers;
+        this.members = members;
     }
 
     public void fetch(int from, long after, Served served) {
         if (isLearner(from, served)) {
             Need last = needs.get(from);
             long has = last == null || after >= served.executed() ? after : Math.max(last.after(), after - AHEAD);
-            needs.put(from, new Need(Math.min(has, after), parts.node.now()));
+            needs.put(from, new Need(Math.min(has, after), loops.now()));
             if (after >= served.executed()) {
                 owed.put(from, after);
             }
@@ -87,7 +96,7 @@ public final class CatchUpServer {
     }
 
     private static boolean isLearner(int node, Served served) {
-        return served.context()
+        return served.epoch()
                 .history()
                 .roster()
                 .member(node)
@@ -114,19 +123,18 @@ public final class CatchUpServer {
             return;
         }
         if (after >= served.executed()) {
-            parts.peers.send(
-                    from, new EpochMessage.Entries(served.term(), served.executed(), served.leader(), List.of()));
+            peers.send(from, new EpochMessage.Entries(served.term(), served.executed(), served.leader(), List.of()));
         } else {
-            parts.node.writer().flush();
+            storage.writer.flush();
             answerInTurn(from, EpochMessage.FetchEntries.class, () -> List.of(entries(after, served)));
         }
     }
 
     public void askOffers(int from, Served served) {
-        long base = served.context().boundary().index();
+        long base = served.epoch().boundary().index();
         if (isLearner(from, served) && !served.offers().test(base)) {
             // It waits for the first comparison. If the log were cut meanwhile, it would need a second transfer.
-            needs.put(from, new Need(base, parts.node.now()));
+            needs.put(from, new Need(base, loops.now()));
         }
         if (admits(from)) {
             answerInTurn(from, EpochMessage.AskOffers.class, () -> Stream.concat(
@@ -137,11 +145,11 @@ public final class CatchUpServer {
 
     /** Of each kind of {@code request}, one per node is read at a time. */
     private void answerInTurn(int to, Class<? extends EpochMessage> request, Supplier<List<EpochMessage>> read) {
-        parts.node.shared().peer(to).transfers.add(List.of(this, request), parts.node.readLoop(), () -> {
+        members.peer(to).transfers.add(List.of(this, request), storage.readLoop, () -> {
             List<EpochMessage> answers = read.get();
             return new TransferQueue.Answer(
                     answers.stream().mapToLong(CatchUpServer::bytesOfEntries).sum(),
-                    () -> parts.loop.execute(() -> answers.forEach(answer -> parts.peers.send(to, answer))));
+                    () -> loops.protocol.execute(() -> answers.forEach(answer -> peers.send(to, answer))));
         });
     }
 
@@ -152,7 +160,7 @@ public final class CatchUpServer {
     }
 
     private boolean admits(int from) {
-        long now = parts.node.now();
+        long now = loops.now();
         long ahead = Math.max(0, busyUntil.getOrDefault(from, now) - now);
         if (ahead > BURST_NANOS) {
             return false;
@@ -162,11 +170,11 @@ public final class CatchUpServer {
     }
 
     private EpochMessage entries(long after, Served served) {
-        ReplicaContext context = served.context();
-        boolean certifies = context.setup().protocol().proofs().certifies();
-        long firstOfEpoch = context.boundary().index() + 1;
+        ReplicaEpoch epoch = served.epoch();
+        boolean certifies = epoch.setup().protocol().proofs().certifies();
+        long firstOfEpoch = epoch.boundary().index() + 1;
         boolean certified = certifies && after >= firstOfEpoch;
-        long last = Math.min(served.executed(), parts.log.durable());
+        long last = Math.min(served.executed(), storage.log.durable());
         if (certifies && !certified) {
             // The asker may have entered this epoch since. It would take a later entry without its proof for a forgery.
             last = Math.min(last, firstOfEpoch);
@@ -176,16 +184,15 @@ public final class CatchUpServer {
             if (after < last) {
                 long to = Math.min(last, after + (certified ? CERTIFIED_ENTRIES : ENTRIES));
                 // Half a frame leaves room for the certificates. One batch always fits.
-                int bytes =
-                        Math.min(context.limits().batchBytes(), context.limits().peerFrameBytes() / 2);
+                int bytes = Math.min(epoch.limits().batchBytes(), epoch.limits().peerFrameBytes() / 2);
                 TreeMap<Long, Bytes> certificates = new TreeMap<>();
                 if (certified) {
-                    parts.log
+                    storage.log
                             .records(RecordKind.CERTIFICATE, after + 1, to, bytes / 2)
                             .forEach(record -> certificates.put(record.key().index(), record.payload()));
                 }
-                for (LogEntry entry : parts.log.read(after + 1, to, bytes)) {
-                    if (entry.size() > context.limits().peerFrameBytes()) {
+                for (LogEntry entry : storage.log.read(after + 1, to, bytes)) {
+                    if (entry.size() > epoch.limits().peerFrameBytes()) {
                         break; // an earlier epoch had higher limits; no frame holds it now, so a snapshot is offered
                     }
                     if (!certified || certificates.containsKey(entry.index())) {
@@ -198,7 +205,7 @@ public final class CatchUpServer {
             LOG.warn(
                     "group {}: the log entries that another node has asked for cannot be read: {}. Check"
                             + " this node's disk",
-                    parts.name,
+                    storage.name,
                     e.getMessage());
         }
         return after < last && found.isEmpty()
@@ -207,10 +214,10 @@ public final class CatchUpServer {
     }
 
     private EpochMessage offers(Served served) {
-        LogTail boundary = served.context().boundary();
-        Stream<Manifest> newest = parts.snapshots.store.manifests().stream()
+        LogTail boundary = served.epoch().boundary();
+        Stream<Manifest> newest = storage.store.manifests().stream()
                 .filter(each -> each.index() > boundary.index() && each.index() <= served.executed());
-        return new EpochMessage.Offers(Stream.concat(Stream.ofNullable(parts.snapshots.store.base(boundary)), newest)
+        return new EpochMessage.Offers(Stream.concat(Stream.ofNullable(storage.store.base(boundary)), newest)
                 .filter(each -> served.offers().test(each.index()))
                 .limit(EpochMessage.Offers.MOST)
                 .map(Manifest::id)
@@ -219,38 +226,39 @@ public final class CatchUpServer {
 
     /** Null while the base is here, or if this node cannot prove its snapshot. */
     private @Nullable EpochMessage laterOffer(Served served) {
-        ReplicaContext context = served.context();
-        SnapshotStore store = parts.snapshots.store;
-        if (!EntrySnapshot.mayBeLater(context.history())
-                || !context.votes()
-                || (store.base(context.boundary()) != null
-                        && served.offers().test(context.boundary().index()))) {
+        ReplicaEpoch epoch = served.epoch();
+        SnapshotStore store = storage.store;
+        if (!EntrySnapshot.mayBeLater(epoch.history())
+                || !epoch.votes()
+                || (store.base(epoch.boundary()) != null
+                        && served.offers().test(epoch.boundary().index()))) {
             return null;
         }
         try {
-            RecordKey key = context.setup().protocol().proofs().snapshotProof();
-            for (RecordOp.Put mark : parts.log.records(RecordKind.SNAPSHOT_MARK, 0, 0, 1)) {
+            RecordKey key = epoch.setup().protocol().proofs().snapshotProof();
+            for (RecordOp.Put mark : storage.log.records(RecordKind.SNAPSHOT_MARK, 0, 0, 1)) {
                 SnapshotMark marked = LogStart.decode(mark.term(), mark.hash(), mark.payload())
                         .snapshot();
                 // The log may have entered the next epoch since the question came.
-                if (marked.membership().epoch() == context.history().epoch()
+                if (marked.membership().epoch() == epoch.history().epoch()
                         && store.manifest(marked.id()) != null
                         && served.offers().test(marked.index())) {
-                    return new EpochMessage.LaterOffer(context.history().epoch(), marked.id(), payload(key));
+                    return new EpochMessage.LaterOffer(epoch.history().epoch(), marked.id(), payload(key));
                 }
             }
         } catch (StorageException | MalformedException e) {
             LOG.warn(
                     "group {}: the snapshot that another node has asked for cannot be read: {}. Check this"
                             + " node's disk",
-                    parts.name,
+                    storage.name,
                     e.getMessage());
         }
         return null;
     }
 
     private Bytes payload(@Nullable RecordKey key) throws StorageException {
-        List<RecordOp.Put> found = key == null ? List.of() : parts.log.records(key.kind(), key.index(), key.index(), 1);
+        List<RecordOp.Put> found =
+                key == null ? List.of() : storage.log.records(key.kind(), key.index(), key.index(), 1);
         return found.isEmpty() ? Bytes.EMPTY : found.get(0).payload();
     }
 
@@ -259,7 +267,7 @@ public final class CatchUpServer {
         if (needs.isEmpty()) {
             return Long.MAX_VALUE;
         }
-        long now = parts.node.now();
+        long now = loops.now();
         needs.values().removeIf(need -> now - need.at() > CONTACT_NANOS);
         return needs.values().stream().mapToLong(Need::after).min().orElse(Long.MAX_VALUE);
     }

@@ -1,8 +1,10 @@
 package io.concordat.engine.internal.order.replica;
 
 import io.concordat.engine.internal.context.ConfirmedStates;
+import io.concordat.engine.internal.context.GroupHealth;
 import io.concordat.engine.internal.context.Outvoted;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.PeerOutput;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
@@ -17,35 +19,37 @@ import org.jspecify.annotations.Nullable;
  * fingerprints in place of its own, and asks who continues them. Confined to the loop.
  */
 final class ConfirmedSources {
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final GroupHealth health;
+    private final PeerOutput peers;
     private final Applier applier;
     private final ConfirmedStates confirmed;
     private final SortedSet<Integer> sources = new TreeSet<>();
 
-    ConfirmedSources(ReplicaContext context, Applier applier) {
-        this.context = context;
+    ConfirmedSources(ReplicaEpoch epoch, GroupHealth health, PeerOutput peers, Applier applier) {
+        this.epoch = epoch;
+        this.health = health;
+        this.peers = peers;
         this.applier = applier;
-        this.confirmed = context.parts().node.confirmed();
+        this.confirmed = health.confirmed;
     }
 
     /** Once a second. It begins during the replay, because the peers keep only their recent fingerprints. */
     void ask() {
-        long index = confirmed.indexOf(context.groupId());
-        if (index > 0 && !context.parts().standing.allows(Use.SIGN)) {
+        long index = confirmed.indexOf(epoch.groupId());
+        if (index > 0 && !health.standing.allows(Use.SIGN)) {
             for (int voter : applier.divergence.voters()) {
-                confirmed
-                        .of(context.groupId())
-                        .forEach(each -> context.parts().peers.send(voter, each));
-                context.parts().peers.send(voter, new Fingerprint(Fingerprint.SOURCE_WANTED, index, 0));
+                confirmed.of(epoch.groupId()).forEach(each -> peers.send(voter, each));
+                peers.send(voter, new Fingerprint(Fingerprint.SOURCE_WANTED, index, 0));
             }
         }
     }
 
     void received(int from, Fingerprint message) {
         if (message.part() == Fingerprint.SOURCE_WANTED && continues(from, message.index())) {
-            context.parts().peers.send(from, new Fingerprint(Fingerprint.SOURCE, message.index(), 0));
+            peers.send(from, new Fingerprint(Fingerprint.SOURCE, message.index(), 0));
         } else if (message.part() == Fingerprint.SOURCE
-                && message.index() == confirmed.indexOf(context.groupId())
+                && message.index() == confirmed.indexOf(epoch.groupId())
                 && applier.divergence.voters().contains(from)) {
             sources.add(from);
         }
@@ -59,8 +63,8 @@ final class ConfirmedSources {
     /** Null unless at least one of the sources is correct. */
     @Nullable
     Outvoted found() {
-        return sources.size() < context.history().roster().oneCorrect()
+        return sources.size() < epoch.history().roster().oneCorrect()
                 ? null
-                : new Outvoted(List.copyOf(sources), context.parts().standing.differsAt());
+                : new Outvoted(List.copyOf(sources), health.standing.differsAt());
     }
 }

@@ -3,7 +3,8 @@ package io.concordat.engine.internal.order.replica;
 import io.concordat.api.Condition;
 import io.concordat.change.internal.DateTolerance;
 import io.concordat.change.internal.LocalOverrides;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.Conditions;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.order.clocks.GroupClock;
 import io.concordat.protocol.Dates;
 import io.concordat.protocol.Effect;
@@ -20,20 +21,22 @@ final class DateWatch {
     private static final Logger LOG = Logs.of(DateWatch.class);
     private static final long REPEAT_NANOS = 600_000_000_000L;
 
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final Conditions conditions;
     private final boolean checks;
     private final GroupClock clock;
     private final long toleranceMillis;
     private @Nullable Dates dates;
     private long loggedAt = Long.MIN_VALUE;
 
-    DateWatch(ReplicaContext context) {
-        this.context = context;
-        this.checks = context.votes() && context.everyMember();
-        this.clock = context.newGroupClock();
+    DateWatch(ReplicaEpoch epoch, Conditions conditions, GroupClock groupClock) {
+        this.epoch = epoch;
+        this.conditions = conditions;
+        this.checks = epoch.votes() && epoch.everyMember();
+        this.clock = groupClock;
         this.toleranceMillis = DateTolerance.millis(
-                context.setup().settings(), context.setup().epoch().revision());
-        context.conditions().warn(Condition.DATE_REFUSED, null);
+                epoch.setup().settings(), epoch.setup().epoch().revision());
+        conditions.warn(Condition.DATE_REFUSED, null);
     }
 
     /** The event that must precede the next step; null if the protocol has the present dates, or needs none. */
@@ -55,7 +58,7 @@ final class DateWatch {
                 long date =
                         apply.entries().get(apply.entries().size() - 1).batch().wallMillis();
                 if (date >= dates.earliest() - toleranceMillis && date - toleranceMillis <= dates.latest()) {
-                    context.conditions().warn(Condition.DATE_REFUSED, null);
+                    conditions.warn(Condition.DATE_REFUSED, null);
                 }
             }
         }
@@ -63,19 +66,18 @@ final class DateWatch {
 
     /** Only a warning, because one malicious primary can cause it at all backups. */
     private void report(Effect.Misdated refused, Dates own) {
-        context.conditions()
-                .warn(
-                        Condition.DATE_REFUSED,
-                        "it does not vote for the dates of node " + refused.primary() + ", which are further off than "
-                                + DateTolerance.KEY + ". Compare the members' clocks");
-        if (context.now() >= loggedAt + REPEAT_NANOS) {
-            loggedAt = context.now();
+        conditions.warn(
+                Condition.DATE_REFUSED,
+                "it does not vote for the dates of node " + refused.primary() + ", which are further off than "
+                        + DateTolerance.KEY + ". Compare the members' clocks");
+        if (epoch.now() >= loggedAt + REPEAT_NANOS) {
+            loggedAt = epoch.now();
             LOG.warn(
                     "group {}: this node refuses a proposal of node {}, because its date {} is more than {} s from {}."
                             + " That node is faulty, or clocks are wrong, or the proposal has arrived that late. If the"
                             + " group stands still, correct the clocks, or restart the members with a larger {} in"
                             + " node.toml.",
-                    context.group().name(),
+                    epoch.group().name(),
                     refused.primary(),
                     Instant.ofEpochMilli(refused.wallMillis()),
                     toleranceMillis / 1_000,

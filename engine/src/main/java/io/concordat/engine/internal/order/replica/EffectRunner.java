@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupStorage;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.execution.apply.ApplyGate;
@@ -21,7 +22,8 @@ import java.util.function.Consumer;
 
 /** Carries out the effects of a step, in order. It runs within the step, so it must not step again. */
 final class EffectRunner implements Effect.Visitor {
-    private final ReplicaContext context;
+    private final GroupStorage storage;
+    private final GroupHealth health;
     private final ReplicaLoop replica;
     private final DurableProgress progress;
     private final ReplicaSnapshots snapshots;
@@ -56,8 +58,14 @@ final class EffectRunner implements Effect.Visitor {
             PeerTraffic peers,
             PeerTraffic.Gate traffic) {}
 
-    EffectRunner(ReplicaContext context, ReplicaLoop replica, Parts parts, Consumer<Effect.RoleChanged> roleChanged) {
-        this.context = context;
+    EffectRunner(
+            GroupStorage storage,
+            GroupHealth health,
+            ReplicaLoop replica,
+            Parts parts,
+            Consumer<Effect.RoleChanged> roleChanged) {
+        this.storage = storage;
+        this.health = health;
         this.replica = replica;
         this.progress = parts.progress();
         this.snapshots = parts.snapshots();
@@ -100,7 +108,7 @@ final class EffectRunner implements Effect.Visitor {
         ticker.busy(replica.now());
         progress.submitted(write);
         snapshots.submitted(write);
-        context.writer().submit(context.opened().log(), snapshots.completed(write), written);
+        storage.writer.submit(storage.log, snapshots.completed(write), written);
     }
 
     @Override
@@ -223,16 +231,16 @@ final class EffectRunner implements Effect.Visitor {
 
     @Override
     public void on(Effect.Fatal effect) {
-        context.fail(effect.reason());
+        health.fail(effect.reason());
     }
 
     private void read(LogQuery query) {
-        context.readLoop().execute(() -> {
+        storage.readLoop.execute(() -> {
             try {
-                replica.stepLater(query.on(context.opened().log()));
+                replica.stepLater(query.on(storage.log));
             } catch (StorageException | RuntimeException e) {
                 // After a handover, void entries no longer fit the chain.
-                replica.post(() -> context.fail("the log cannot be read: " + e.getMessage()));
+                replica.post(() -> health.fail("the log cannot be read: " + e.getMessage()));
             }
         });
     }
@@ -256,7 +264,7 @@ final class EffectRunner implements Effect.Visitor {
         public void failed(long ioSeq, String reason) {
             peers.stop();
             replica.post(() -> replica.step(new Event.WriteFailed(ioSeq, reason)));
-            context.fail("write " + ioSeq + " failed: " + reason + "; check the disk before a restart");
+            health.fail("write " + ioSeq + " failed: " + reason + "; check the disk before a restart");
         }
     }
 }

@@ -2,7 +2,8 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.Rotation;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupCounters;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.protocol.Effect;
 import io.concordat.runtime.internal.Logs;
 import org.slf4j.Logger;
@@ -13,12 +14,13 @@ final class LeaderLog {
 
     private LeaderLog() {}
 
-    static void changed(ReplicaContext context, Effect.RoleChanged before, Effect.RoleChanged change) {
+    static void changed(
+            ReplicaEpoch epoch, GroupCounters counters, Effect.RoleChanged before, Effect.RoleChanged change) {
         if (before.leader() == change.leader() && before.term() == change.term()) {
             return;
         }
-        String term = context.everyMember() ? "view" : "term";
-        String group = context.group().name();
+        String term = epoch.everyMember() ? "view" : "term";
+        String group = epoch.group().name();
         String reason = change.reason().isEmpty() ? before.reason() : change.reason();
         if (!change.reason().isEmpty()) {
             log(
@@ -28,13 +30,13 @@ final class LeaderLog {
                     term,
                     before.term(),
                     change.reason());
-            if (context.everyMember()) {
-                context.parts().counters.lastViewChange = "left view " + before.term() + " of epoch "
-                        + context.history().epoch() + ": " + change.reason();
+            if (epoch.everyMember()) {
+                counters.lastViewChange = "left view " + before.term() + " of epoch "
+                        + epoch.history().epoch() + ": " + change.reason();
             }
         }
         if (change.leader() != 0) {
-            String leader = context.history()
+            String leader = epoch.history()
                     .roster()
                     .member(change.leader())
                     .map(MemberNames::shown)

@@ -1,13 +1,15 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.LeaderOrder;
 import io.concordat.change.internal.LeaderPriorities;
 import io.concordat.change.internal.Revisions;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.NodeBuffers;
+import io.concordat.engine.internal.context.PeerIncarnations;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.order.leading.LeaderMoves;
+import io.concordat.engine.internal.order.leading.MoveSlots;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
@@ -30,7 +32,10 @@ final class LeaderPlacement {
     private static final long LOOK_NANOS = 100_000_000;
     private static final long NO_SLOT = Long.MIN_VALUE;
 
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final MoveSlots moveSlots;
+    private final NodeBuffers buffers;
+    private final PeerIncarnations incarnations;
     private final ReplicaLoop replica;
     private final Protocol protocol;
     private final AdminRequests admin;
@@ -52,18 +57,22 @@ final class LeaderPlacement {
     private long lookAt;
     private long slot = NO_SLOT;
 
-    LeaderPlacement(ReplicaContext context, ReplicaLoop replica, Protocol protocol, AdminRequests admin) {
-        this.context = context;
+    record Parts(LeaderMoves moves, MoveSlots moveSlots, NodeBuffers buffers, PeerIncarnations incarnations) {}
+
+    LeaderPlacement(ReplicaEpoch epoch, ReplicaLoop replica, Protocol protocol, AdminRequests admin, Parts parts) {
+        this.epoch = epoch;
+        this.moveSlots = parts.moveSlots();
+        this.buffers = parts.buffers();
+        this.incarnations = parts.incarnations();
         this.replica = replica;
         this.protocol = protocol;
         this.admin = admin;
-        this.moves = context.parts().moves;
-        HostSetup setup = context.setup();
-        EpochStart epoch = setup.epoch();
+        this.moves = parts.moves();
+        HostSetup setup = epoch.setup();
         // Under PBFT a move could return to a primary that the others have replaced for good reason.
-        boolean stay = context.everyMember() || !context.votes() || epoch.revision() < Revisions.LEADER_PRIORITIES;
+        boolean stay = epoch.everyMember() || !epoch.votes() || setup.epoch().revision() < Revisions.LEADER_PRIORITIES;
         this.waitNanos = stay ? 0 : setup.settings().durationNanos(LeaderPriorities.MOVE_AFTER, "10s");
-        this.lookAt = context.now();
+        this.lookAt = epoch.now();
         rank();
     }
 
@@ -75,20 +84,20 @@ final class LeaderPlacement {
     }
 
     private boolean hasManyGroups() {
-        return context.shares().groups() >= MANY_GROUPS;
+        return buffers.shares().groups() >= MANY_GROUPS;
     }
 
     private void rank() {
-        HostSetup setup = context.setup();
-        EpochStart epoch = setup.epoch();
-        int own = epoch.priorities().of(setup.self());
+        HostSetup setup = epoch.setup();
+        int own = setup.epoch().priorities().of(setup.self());
         spreads = hasManyGroups();
-        order = waitNanos != 0 && (spreads || !epoch.priorities().byNode().isEmpty())
-                ? LeaderOrder.of(setup.genesis(), context.groupId(), setup.epoch())
+        order = waitNanos != 0
+                        && (spreads || !setup.epoch().priorities().byNode().isEmpty())
+                ? LeaderOrder.of(setup.genesis(), epoch.groupId(), setup.epoch())
                 : List.of();
         wanted = order.stream()
                 .takeWhile(node -> node != setup.self())
-                .filter(node -> spreads || epoch.priorities().of(node) > own)
+                .filter(node -> spreads || setup.epoch().priorities().of(node) > own)
                 .toList();
     }
 
@@ -119,12 +128,12 @@ final class LeaderPlacement {
         if (successor == 0) {
             slot = NO_SLOT;
             for (int node : wanted) {
-                if (context.incarnations().connection(node) != null) {
+                if (incarnations.connection(node) != null) {
                     lookAgainAt(moves.dueAt(node, waitNanos), now);
                 }
             }
         } else if (admin.isEmpty()) {
-            slot = slot == NO_SLOT ? context.parts().node.shared().moveSlots.reserve(now) : slot;
+            slot = slot == NO_SLOT ? moveSlots.reserve(now) : slot;
             if (slot - now > 0) {
                 lookAgainAt(slot, now);
             } else {
@@ -162,7 +171,7 @@ final class LeaderPlacement {
     private void moveTo(int node) {
         LOG.info(
                 "group {}: the leadership moves to node {}, which is wanted more; see {}",
-                context.group().name(),
+                epoch.group().name(),
                 node,
                 LeaderPriorities.KEY);
         admin.request(new AdminRequest.TransferLeadership(node), outcome -> {

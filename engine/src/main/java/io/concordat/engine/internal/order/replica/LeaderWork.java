@@ -2,7 +2,9 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.change.internal.RestoreFloor;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupLoops;
+import io.concordat.engine.internal.context.ReplicaEpoch;
+import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.order.intake.Batcher;
@@ -15,7 +17,9 @@ final class LeaderWork {
     /** How long a tenure outlasts its epoch if the next one has no leader here. */
     private static final long HANDOVER_NANOS = 5_000_000_000L;
 
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final GroupLoops loops;
+    private final StateStanding standing;
     private final Protocol protocol;
     private final Applier applier;
     private final Batcher batcher;
@@ -24,15 +28,19 @@ final class LeaderWork {
     private final long first;
     private final long floor;
 
-    LeaderWork(ReplicaContext context, Protocol protocol, Applier applier, Batcher batcher, Readiness readiness) {
-        this.context = context;
-        this.protocol = protocol;
-        this.applier = applier;
-        this.batcher = batcher;
-        this.readiness = readiness;
-        this.tenures = context.parts().tenures;
-        this.first = context.boundary().index() + 1;
-        this.floor = RestoreFloor.of(context.setup().settings());
+    record Parts(Protocol protocol, Applier applier, Batcher batcher, Readiness readiness) {}
+
+    LeaderWork(ReplicaEpoch epoch, Tenures tenures, GroupLoops loops, Parts parts) {
+        this.epoch = epoch;
+        this.loops = loops;
+        this.standing = parts.applier().standing;
+        this.protocol = parts.protocol();
+        this.applier = parts.applier();
+        this.batcher = parts.batcher();
+        this.readiness = parts.readiness();
+        this.tenures = tenures;
+        this.first = epoch.boundary().index() + 1;
+        this.floor = RestoreFloor.of(epoch.setup().settings());
     }
 
     /** Before the batches of clients, which could otherwise keep the protocol's window full. */
@@ -48,8 +56,8 @@ final class LeaderWork {
     }
 
     private void observe(long term) {
-        boolean serves = readiness.leader() == context.self();
-        boolean inDoubt = !context.parts().standing.allows(Use.ACT_ALONE);
+        boolean serves = readiness.leader() == epoch.self();
+        boolean inDoubt = !standing.allows(Use.ACT_ALONE);
         Tenures.Standing now = new Tenures.Standing(term, protocol.leadsFrom(), serves, inDoubt, applier.applied());
         tenures.observe(new Tenures.Epoch(first, floor, applier.copyFloor()), now);
     }
@@ -68,7 +76,7 @@ final class LeaderWork {
         }
         long handover = tenures.handOver();
         if (tenures.hasWork()) {
-            context.parts().loop.schedule(HANDOVER_NANOS, () -> tenures.handoverTakesTooLong(handover));
+            loops.protocol.schedule(HANDOVER_NANOS, () -> tenures.handoverTakesTooLong(handover));
         }
     }
 }

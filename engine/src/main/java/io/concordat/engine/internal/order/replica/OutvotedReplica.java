@@ -4,8 +4,9 @@ import io.concordat.api.Condition;
 import io.concordat.change.internal.ReplaySettings;
 import io.concordat.engine.ChangeFeed;
 import io.concordat.engine.internal.change.epoch.EpochMessage;
+import io.concordat.engine.internal.context.GroupHealth;
 import io.concordat.engine.internal.context.Outvoted;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.context.Trust.Replay;
@@ -37,7 +38,8 @@ final class OutvotedReplica {
     /** After so many rounds without equal hashes, the state is replaced. Release 0.4 sends none on request. */
     private static final int UNPROVED_ROUNDS = 5;
 
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final GroupHealth health;
     private final ReplicaLoop replica;
     private final Protocol protocol;
     private final Applier applier;
@@ -56,22 +58,24 @@ final class OutvotedReplica {
     /** Rounds in which only the fingerprints have agreed. */
     private long unproved;
 
-    OutvotedReplica(ReplicaLoop replica, Protocol protocol, AdminRequests admin, StateRepair repair) {
-        this.context = repair.context;
+    OutvotedReplica(
+            ReplicaLoop replica, Protocol protocol, AdminRequests admin, StateRepair repair, BaseComparison base) {
+        this.epoch = repair.epoch;
+        this.health = repair.health;
         this.replica = replica;
         this.protocol = protocol;
         this.applier = repair.applier;
         this.admin = admin;
         this.repair = repair;
-        this.standing = context.parts().standing;
-        this.base = new BaseComparison(context);
-        this.sources = new ConfirmedSources(context, applier);
+        this.standing = health.standing;
+        this.base = base;
+        this.sources = new ConfirmedSources(epoch, health, repair.peers, applier);
         if (standing.needsRepair()) {
             withdraw();
             LOG.warn(
                     "group {}: the state here has differed from that of a quorum at index {}. This member answers no"
                             + " client until a quorum has confirmed its state",
-                    context.group().name(),
+                    epoch.group().name(),
                     standing.differsAt());
         }
     }
@@ -93,7 +97,7 @@ final class OutvotedReplica {
                             + " deterministic (wall clock, random numbers, hash order, locale), different code on"
                             + " this node, or damaged data. See \"Differing states\" in"
                             + " docs/use/machine-failures.md.",
-                    context.group().name(),
+                    epoch.group().name(),
                     found.index());
             withdraw();
             standing.store();
@@ -146,7 +150,7 @@ final class OutvotedReplica {
 
     private void withdraw() {
         protocol.avoidLeading(true);
-        ChangeFeed changes = context.group().changes();
+        ChangeFeed changes = epoch.group().changes();
         if (changes != null) {
             changes.suspend();
         }
@@ -154,11 +158,10 @@ final class OutvotedReplica {
     }
 
     private void report() {
-        context.conditions()
-                .raise(
-                        Condition.STATES_DIFFER,
-                        "the state differs from that of a quorum, found at index " + standing.differsAt());
-        context.conditions().raise(Condition.REPAIRING, repair.progress());
+        health.conditions.raise(
+                Condition.STATES_DIFFER,
+                "the state differs from that of a quorum, found at index " + standing.differsAt());
+        health.conditions.raise(Condition.REPAIRING, repair.progress());
     }
 
     private void handOver(@Nullable Outvoted found) {
@@ -193,7 +196,7 @@ final class OutvotedReplica {
             base.ask(applier.divergence.voters());
         }
         if (!standing.needsRepair()) {
-            context.conditions().clear(Condition.REPAIRING);
+            health.conditions.clear(Condition.REPAIRING);
             replaceOldSnapshot();
         } else if (seemsRight && unproved == 0) {
             repair.abandon();
@@ -217,19 +220,15 @@ final class OutvotedReplica {
         leaderless = protocol.servingLeader() == 0 ? leaderless + 1 : 0;
         protocol.avoidLeading(found != null && leaderless < LEADERLESS_ROUNDS);
         repair.round(found);
-        context.conditions()
-                .raise(
-                        Condition.STATES_DIFFER,
-                        ReplaySettings.refusal(
-                                context.group().name(),
-                                standing.differsAt(),
-                                context.parts().counters.failures.undecodableCommands()));
-        context.conditions()
-                .raise(
-                        Condition.REPAIRING,
-                        found == null
-                                ? "too few running members have the confirmed state, so this needs your help"
-                                : repair.progress());
+        health.conditions.raise(
+                Condition.STATES_DIFFER,
+                ReplaySettings.refusal(
+                        epoch.group().name(), standing.differsAt(), health.counters.failures.undecodableCommands()));
+        health.conditions.raise(
+                Condition.REPAIRING,
+                found == null
+                        ? "too few running members have the confirmed state, so this needs your help"
+                        : repair.progress());
         if (found != null) {
             handOver(found);
         }
@@ -244,10 +243,10 @@ final class OutvotedReplica {
         if (!standing.needsRepair()) {
             LOG.info(
                     "group {}: a quorum has confirmed the state here, and this member serves again",
-                    context.group().name());
+                    epoch.group().name());
             protocol.avoidLeading(false);
-            context.conditions().clear(Condition.REPAIRING);
-            context.conditions().clear(Condition.STATES_DIFFER);
+            health.conditions.clear(Condition.REPAIRING);
+            health.conditions.clear(Condition.STATES_DIFFER);
             standing.store();
             replaceOldSnapshot();
         }
@@ -258,7 +257,7 @@ final class OutvotedReplica {
         long cleanFrom = Math.max(standing.cleanFrom(), applier.replay.resumedAt());
         if (repair.markedIndex() < cleanFrom
                 && applier.applied() >= cleanFrom
-                && context.parts().repairPauses.snapshots.take(context.now())) {
+                && health.repairPauses.snapshots.take(epoch.now())) {
             admin.requestSnapshot();
         }
     }

@@ -6,7 +6,9 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.crypto.Signer;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupStorage;
+import io.concordat.engine.internal.context.NodeCrypto;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.disk.StorageException;
@@ -29,15 +31,17 @@ import org.jspecify.annotations.Nullable;
 final class ProofService {
     private static final int EVIDENCE_BYTES = 64 << 10;
 
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final GroupStorage storage;
     private final Applier applier;
     private final @Nullable Signer signer;
 
-    ProofService(ReplicaContext context, Applier applier) {
-        this.context = context;
+    ProofService(ReplicaEpoch epoch, GroupStorage storage, NodeCrypto crypto, Applier applier) {
+        this.epoch = epoch;
+        this.storage = storage;
         this.applier = applier;
-        this.signer = context.setup().protocol().proofs().certifies()
-                ? context.counters().counting(context.setup().signer())
+        this.signer = epoch.setup().protocol().proofs().certifies()
+                ? crypto.counting(epoch.setup().signer())
                 : null;
     }
 
@@ -66,7 +70,7 @@ final class ProofService {
     }
 
     private void read(ClientConnection from, Question question, Budget share, Search search) {
-        context.readLoop().execute(() -> {
+        storage.readLoop.execute(() -> {
             try {
                 from.send(search.find());
             } catch (StorageException | MalformedException | RuntimeException e) {
@@ -85,9 +89,9 @@ final class ProofService {
         if (!done.reply().clientKey().equals(from.clientKey())) {
             return refusal(asked, ErrorCode.WRONG_IDENTITY, "the session belongs to another key");
         }
-        RecordLog log = context.opened().log();
+        RecordLog log = epoch.opened().log();
         if (done.index() > log.durable()) {
-            context.writer().flush();
+            storage.writer.flush();
             return refusal(asked, ErrorCode.NOT_READY, "executed, and not on disk here yet");
         }
         List<LogEntry> entries = log.read(done.index(), done.index(), Integer.MAX_VALUE);
@@ -100,7 +104,7 @@ final class ProofService {
         Receipt.Outcome outcome =
                 new Receipt.Outcome(done.reply().refused(), done.reply().bytes());
         Receipt part = new Receipt(
-                context.groupContext(),
+                epoch.groupContext(),
                 bundle,
                 asked.number(),
                 Receipt.BatchSummary.of(entries.get(0).batch()),
@@ -108,10 +112,10 @@ final class ProofService {
                 outcome,
                 List.of());
 
-        int self = context.self();
+        int self = epoch.self();
         Receipt.SignedReply reply = new Receipt.SignedReply(self, mine.sign(part.signedBytes(self)));
         return ProofFrames.reply(
-                context.groupId(), asked.id(), part.with(List.of(reply)).encode());
+                epoch.groupId(), asked.id(), part.with(List.of(reply)).encode());
     }
 
     private static @Nullable Bundle bundle(LogEntry entry, Hash digest) {
@@ -127,13 +131,13 @@ final class ProofService {
     private Frame evidence(Question.EvidenceFrom asked) throws StorageException {
         ByteWriter out = new ByteWriter(1_024);
         for (RecordOp.Put record :
-                context.opened().log().records(RecordKind.EVIDENCE, asked.from(), Long.MAX_VALUE, EVIDENCE_BYTES)) {
+                epoch.opened().log().records(RecordKind.EVIDENCE, asked.from(), Long.MAX_VALUE, EVIDENCE_BYTES)) {
             out.u64(record.key().index()).sized(record.payload());
         }
-        return ProofFrames.reply(context.groupId(), asked.id(), out.toBytes());
+        return ProofFrames.reply(epoch.groupId(), asked.id(), out.toBytes());
     }
 
     private Frame refusal(Question question, ErrorCode code, String message) {
-        return ProofFrames.refusal(context.groupId(), question.id(), code, message);
+        return ProofFrames.refusal(epoch.groupId(), question.id(), code, message);
     }
 }

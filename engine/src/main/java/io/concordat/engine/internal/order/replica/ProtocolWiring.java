@@ -6,9 +6,9 @@ import io.concordat.crypto.Envelope;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.Learner;
 import io.concordat.engine.internal.context.EnrolledKeys;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.NodeCrypto;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.ReplicaStart;
-import io.concordat.engine.internal.context.SharedByGroups;
 import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.order.peers.PeerTraffic;
@@ -19,37 +19,33 @@ import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.protocol.SnapshotMark;
-import io.concordat.protocol.internal.GroupAccounts;
 import java.util.List;
 
 /** Tells the protocol of a replica where it starts, and with which keys its messages are checked. */
 final class ProtocolWiring {
     private ProtocolWiring() {}
 
-    static GroupAccounts accounts(ReplicaContext context) {
-        SharedByGroups shared = context.parts().node.shared();
-        return new GroupAccounts(peer -> shared.peer(peer).account);
-    }
-
     /** A member without a vote runs a {@link Learner}. */
-    static Protocol start(ReplicaContext context, ReplicaStart start, PeerAccounts accounts) {
-        ProtocolFactory factory = context.setup().protocol();
-        ProtocolStart state = protocolStart(context, start, accounts);
-        return context.votes()
+    static Protocol start(
+            ReplicaEpoch epoch, NodeCrypto crypto, long incarnation, ReplicaStart start, PeerAccounts accounts) {
+        ProtocolFactory factory = epoch.setup().protocol();
+        ProtocolStart state = protocolStart(epoch, crypto, incarnation, start, accounts);
+        return epoch.votes()
                 ? factory.start(state)
-                : new Learner(state, context.history(), factory.proofs(), context.verifier());
+                : new Learner(state, epoch.history(), factory.proofs(), crypto.verifier);
     }
 
-    private static ProtocolStart protocolStart(ReplicaContext context, ReplicaStart start, PeerAccounts accounts) {
-        OpenedLog log = context.opened();
+    private static ProtocolStart protocolStart(
+            ReplicaEpoch epoch, NodeCrypto crypto, long incarnation, ReplicaStart start, PeerAccounts accounts) {
+        OpenedLog log = epoch.opened();
         SnapshotMark state = ReplicaStart.protocolSnapshot(start.log(), start.restored());
-        long boundary = context.boundary().index();
-        boolean first = context.history().epoch() == 0;
+        long boundary = epoch.boundary().index();
+        boolean first = epoch.history().epoch() == 0;
         Settings settings =
-                Rotation.forGroup(context.setup().settings(), context.group().name());
+                Rotation.forGroup(epoch.setup().settings(), epoch.group().name());
         return new ProtocolStart(
-                context.self(),
-                context.groupContext(),
+                epoch.self(),
+                epoch.groupContext(),
                 log.hardState(),
                 log.recovery(),
                 log.boundary(),
@@ -60,49 +56,52 @@ final class ProtocolWiring {
                 first
                         ? log.configurations()
                         : List.of(new ConfigurationAt(
-                                log.boundary().index(),
-                                context.setup().genesis().withoutClients())),
+                                log.boundary().index(), epoch.setup().genesis().withoutClients())),
                 log.lastProposedNanos(),
-                context.incarnations().incarnation(),
+                incarnation,
                 log.log().nextIoSeq(),
                 settings,
-                context.limits(),
-                context.setup().runtime().random().split(),
-                context.counters().counting(context.setup().signer()),
+                epoch.limits(),
+                epoch.setup().runtime().random().split(),
+                crypto.counting(epoch.setup().signer()),
                 start.ownMessages(),
-                terms(context, first ? 1 : boundary + 1),
+                terms(epoch, first ? 1 : boundary + 1),
                 first ? 0 : start.firstLeader(),
                 accounts);
     }
 
-    private static EpochTerms terms(ReplicaContext context, long firstIndex) {
-        HostSetup setup = context.setup();
-        return setup.epoch().terms(setup.genesis(), context.groupId(), firstIndex);
+    private static EpochTerms terms(ReplicaEpoch epoch, long firstIndex) {
+        HostSetup setup = epoch.setup();
+        return setup.epoch().terms(setup.genesis(), epoch.groupId(), firstIndex);
     }
 
     /** Checks the messages of this epoch, and hands them to {@code receiver}. */
     static PeerTraffic.Gate gate(
-            ReplicaContext context, EnrolledKeys keys, Protocol protocol, PeerTraffic.MessageSink receiver) {
-        HostSetup setup = context.setup();
+            ReplicaEpoch epoch,
+            NodeCrypto crypto,
+            EnrolledKeys keys,
+            Protocol protocol,
+            PeerTraffic.MessageSink receiver) {
+        HostSetup setup = epoch.setup();
         ProtocolFactory.SignatureContext signatures = new ProtocolFactory.SignatureContext(
-                context.groupContext(),
-                context.cachingVerifier(),
+                epoch.groupContext(),
+                crypto.cachingVerifier,
                 keys::memberKey,
                 keys::maySend,
                 setup.signing(),
                 setup.genesis(),
                 setup.settings(),
-                terms(context, context.boundary().index() + 1));
+                terms(epoch, epoch.boundary().index() + 1));
         return new PeerTraffic.Gate(
-                context.groupContext(),
+                epoch.groupContext(),
                 keys,
                 new Envelope.Opener(
                         setup.signing(),
-                        context.cachingVerifier(),
+                        crypto.cachingVerifier,
                         setup.protocol().codec(signatures),
                         setup.limits(),
                         protocol.relevance()),
-                setup.signing() ? context.counters().counting(setup.signer()) : null,
+                setup.signing() ? crypto.counting(setup.signer()) : null,
                 OldEpochRules.sharesSignatures(setup.epoch().revision()),
                 receiver);
     }

@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.execution.apply.ReplayDebt;
@@ -19,7 +19,7 @@ final class QuietSnapshot {
     /** A second with no more log than this is quiet: sessions are renewed even in an idle group. */
     private static final long QUIET_BYTES = 8 << 10;
 
-    private final ReplicaContext context;
+    private final StateStanding standing;
     private final Applier applier;
     private final ReplicaSnapshots snapshots;
     private final AdminRequests admin;
@@ -32,8 +32,8 @@ final class QuietSnapshot {
 
     private long requestAt = Long.MAX_VALUE;
 
-    QuietSnapshot(ReplicaContext context, Applier applier, ReplicaSnapshots snapshots, AdminRequests admin) {
-        this.context = context;
+    QuietSnapshot(StateStanding standing, Applier applier, ReplicaSnapshots snapshots, AdminRequests admin) {
+        this.standing = standing;
         this.applier = applier;
         this.snapshots = snapshots;
         this.admin = admin;
@@ -67,6 +67,6 @@ final class QuietSnapshot {
 
     /** A snapshot of a state that differs would keep corrected code from removing the difference. */
     private boolean confirmed() {
-        return context.parts().standing.allows(Use.SAVE) && applier.divergence.confirmedFrom(applier.debt.owedAt());
+        return standing.allows(Use.SAVE) && applier.divergence.confirmedFrom(applier.debt.owedAt());
     }
 }

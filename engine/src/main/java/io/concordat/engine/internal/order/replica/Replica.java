@@ -13,7 +13,15 @@ import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.Conditions;
 import io.concordat.engine.internal.context.EndedState;
 import io.concordat.engine.internal.context.EnrolledKeys;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.FirstEpochPeers;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupParts;
+import io.concordat.engine.internal.context.GroupStorage;
+import io.concordat.engine.internal.context.NodeBuffers;
+import io.concordat.engine.internal.context.NodeCrypto;
+import io.concordat.engine.internal.context.NodePeers;
+import io.concordat.engine.internal.context.PeerIncarnations;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.context.ReplicaStart;
 import io.concordat.engine.internal.execution.FrozenGroup;
@@ -30,8 +38,10 @@ import io.concordat.engine.internal.order.intake.Batcher;
 import io.concordat.engine.internal.order.intake.DurableProgress;
 import io.concordat.engine.internal.order.intake.PendingBundles;
 import io.concordat.engine.internal.order.intake.PendingReads;
+import io.concordat.engine.internal.order.leading.Tenures;
 import io.concordat.engine.internal.order.peers.PeerTraffic;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
+import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
 import io.concordat.engine.internal.state.snapshot.StoreTransfer;
 import io.concordat.engine.internal.state.store.StoreSpace;
 import io.concordat.error.ErrorCode;
@@ -63,7 +73,13 @@ import org.slf4j.Logger;
 public final class Replica extends ReplicaLoop {
     private static final Logger LOG = Logs.of(Replica.class);
 
-    public final ReplicaContext context;
+    public final ReplicaEpoch epoch;
+    private final GroupHealth health;
+    private final PeerIncarnations incarnations;
+    private final FirstEpochPeers firstPeers;
+    private final GroupStorage storage;
+    private final Tenures tenures;
+    private final NodeBuffers buffers;
     public final Applier applier;
     private final Listener listener;
     private final Clock clock;
@@ -117,7 +133,7 @@ public final class Replica extends ReplicaLoop {
         /** Further entries are executed. */
         void executed();
 
-        /** See {@link ReplicaContext#settles}. */
+        /** See {@link ReplicaEpoch#settles}. */
         void settled();
 
         /** The last entry of the epoch is executed and synced. */
@@ -128,77 +144,100 @@ public final class Replica extends ReplicaLoop {
     }
 
     /** Starts the protocol; {@link #start} starts the clock. */
-    public Replica(ReplicaContext context, ReplicaStart start, PeerTraffic peers, IdleGroups idle, Listener listener) {
-        super(context.parts().loop, context.parts().node.inlineTime());
-        HostSetup setup = context.setup();
-        this.context = context;
+    public Replica(GroupParts parts, ReplicaStart start, PeerTraffic peers, IdleGroups idle, Listener listener) {
+        super(parts.loops.protocol, parts.node.loops.inlineTime);
+        this.epoch = new ReplicaEpoch(start, parts.node.epochs);
+        this.health = parts.health;
+        this.incarnations = parts.node.peers.incarnations;
+        this.firstPeers = parts.firstPeers;
+        this.storage = parts.storage;
+        this.tenures = parts.tenures;
+        this.buffers = parts.node.buffers;
+        HostSetup setup = epoch.setup();
+        NodeCrypto crypto = parts.node.crypto;
+        NodePeers members = parts.node.peers;
         this.listener = listener;
-        this.clock = context.clock();
-        this.accounts = ProtocolWiring.accounts(context);
-        this.protocol = ProtocolWiring.start(context, start, accounts);
-        this.dates = new DateWatch(context);
+        this.clock = epoch.clock();
+        this.accounts = new GroupAccounts(peer -> members.peer(peer).account);
+        this.protocol = ProtocolWiring.start(epoch, crypto, incarnations.incarnation(), start, accounts);
+        this.dates = new DateWatch(epoch, health.conditions, epoch.newClock(parts.node.clock));
         this.admin = new AdminRequests(
                 this,
                 protocol,
-                context.group().name(),
+                epoch.group().name(),
                 new UnseatingLimit(
-                        setup.settings(), context.history().roster().voters().size(), clock));
+                        setup.settings(), epoch.history().roster().voters().size(), clock));
         this.now = clock.monotonicNanos();
-        this.quiescence = new Quiescence(context, idle.heartbeats(), protocol, this::unoccupied, () -> post(() -> {}));
-        this.ticker = new Ticker(context, idle, protocol, quiescence, new FromTicker());
+        this.quiescence = new Quiescence(epoch, idle, protocol, this::unoccupied, this);
+        this.ticker = new Ticker(parts.loops, idle, protocol, quiescence, new FromTicker());
         Protocol.Status status = protocol.status();
-        this.readiness = new Readiness(context.conditions(), context.boundary().index() + 1, status);
+        this.readiness = new Readiness(health.conditions, epoch.boundary().index() + 1, status);
         this.role = new Effect.RoleChanged(status.role(), status.term(), status.leader());
-        this.stateLoss = new StateLossMonitor(context, protocol);
-        this.backpressure =
-                new Backpressure(context.limits(), context.parts().pendingBudget(setup), context.parts().counters);
-        this.bundles = new PendingBundles(setup, this, protocol, context.frames(), backpressure);
-        this.reads = new PendingReads(context.frames(), backpressure, clock, newWakeUp(clock));
-        this.applier = new Applier(context, start, bundles.routes(), new FromApplier());
-        this.continuing = Math.max(applier.applied(), context.boundary().index() + 1);
-        this.gate = new ApplyGate(context, applier);
+        this.stateLoss = new StateLossMonitor(epoch, storage.writer, incarnations, protocol);
+        this.backpressure = new Backpressure(epoch.limits(), parts.pendingBudget(setup), health.counters);
+        this.bundles = new PendingBundles(setup, this, protocol, epoch.frames(), backpressure);
+        this.reads = new PendingReads(epoch.frames(), backpressure, clock, newWakeUp(clock));
+        this.applier = new Applier(epoch, parts, start, bundles.routes(), new FromApplier());
+        this.continuing = Math.max(applier.applied(), epoch.boundary().index() + 1);
+        this.gate = new ApplyGate(applier);
         this.progress = new DurableProgress(
-                context.opened().tail().index(),
+                epoch.opened().tail().index(),
                 applier.position(),
                 !setup.protocol().promises().logsPrecedeCommitment());
-        this.batcher = new Batcher(setup, this, bundles, progress, context.newGroupClock());
-        ProofService proofs = new ProofService(context, applier);
-        EnrolledKeys keys = new EnrolledKeys(setup.genesis(), context.history().configuration());
+        this.batcher = new Batcher(setup, this, bundles, progress, epoch.newClock(parts.node.clock));
+        ProofService proofs = new ProofService(epoch, storage, crypto, applier);
+        EnrolledKeys keys = new EnrolledKeys(setup.genesis(), epoch.history().configuration());
         this.peers = peers;
-        this.traffic = ProtocolWiring.gate(context, keys, protocol, this::received);
+        this.traffic = ProtocolWiring.gate(epoch, crypto, keys, protocol, this::received);
         this.snapshots = new ReplicaSnapshots(
-                context, applier, progress, this, (to, message) -> post(() -> peers.send(traffic, to, message, 0)));
-        this.absent = new AbsentVoters(context, start, applier, snapshots);
-        this.repair = new StateRepair(context, this, gate, progress, snapshots);
-        OutvotedReplica outvoted = new OutvotedReplica(this, protocol, admin, repair);
+                epoch,
+                storage,
+                this,
+                new ReplicaSnapshots.Parts(
+                        applier, progress, (to, message) -> post(() -> peers.send(traffic, to, message, 0))));
+        this.absent = new AbsentVoters(epoch, storage, start, applier, snapshots);
+        this.repair = new StateRepair(
+                epoch, health, storage, this, new StateRepair.Parts(parts.peers, gate, progress, snapshots));
+        OutvotedReplica outvoted = new OutvotedReplica(
+                this, protocol, admin, repair, new BaseComparison(epoch, health.standing, storage, parts.peers));
         CheckpointRoots roots = new CheckpointRoots(applier, this, protocol);
         this.exchange = new StateExchange(
-                context,
+                epoch,
+                health,
                 this,
-                new StateExchange.Parts(applier.divergence, snapshots, repair, outvoted, admin, batcher, roots),
+                new StateExchange.Parts(
+                        applier.divergence, snapshots, repair, outvoted, admin, batcher, roots, this::sharesRules),
                 (to, message) -> peers.send(traffic, to, message, 0));
-        this.reporter = new StatusReporter(context, applier, snapshots, backpressure, readiness);
+        this.reporter = new StatusReporter(
+                epoch, health, storage, crypto, new StatusReporter.Parts(applier, snapshots, backpressure, readiness));
         // A bundle comes from its client and again with the primary's proposal where every member takes bundles.
-        Verifier verifier = context.everyMember() ? context.cachingVerifier() : context.verifier();
+        Verifier verifier = epoch.everyMember() ? crypto.cachingVerifier : crypto.verifier;
         this.requests = new ClientRequests(
                 this,
-                context.frames(),
-                new AccessRules(setup, context.groupContext(), keys, context.conditions()),
-                new Admission(setup, this, context.frames(), backpressure, verifier),
+                epoch.frames(),
+                new AccessRules(setup, epoch.groupContext(), keys, health.conditions),
+                new Admission(setup, this, epoch.frames(), backpressure, verifier),
                 new ClientRequests.Handlers(bundles, reads, applier, reporter, proofs, admin, ticker));
         this.runner = new EffectRunner(
-                context,
+                storage,
+                health,
                 this,
                 new EffectRunner.Parts(
                         progress, snapshots, roots, gate, applier, reads, bundles, admin, ticker, peers, traffic),
                 this::roleChanged);
-        this.placement = new LeaderPlacement(context, this, protocol, admin);
-        this.leaderWork = new LeaderWork(context, protocol, applier, batcher, readiness);
+        this.placement = new LeaderPlacement(
+                epoch,
+                this,
+                protocol,
+                admin,
+                new LeaderPlacement.Parts(parts.moves, parts.node.moveSlots, buffers, incarnations));
+        this.leaderWork = new LeaderWork(
+                epoch, tenures, parts.loops, new LeaderWork.Parts(protocol, applier, batcher, readiness));
         resizeCache();
         refreshStatus();
     }
 
-    /** Takes over the present {@link ReplicaContext#shares}. A sleeping replica gives its memory back too. */
+    /** Takes over the present {@link NodeBuffers#shares}. A sleeping replica gives its memory back too. */
     public void followShares() {
         post(() -> {
             resizeCache();
@@ -207,14 +246,19 @@ public final class Replica extends ReplicaLoop {
     }
 
     private void resizeCache() {
-        protocol.resizeCache(context.shares().cacheBytes());
+        protocol.resizeCache(buffers.shares().cacheBytes());
+    }
+
+    /** Whether {@code peer} executes this epoch under the same rules. Those of later epochs are agreed. */
+    private boolean sharesRules(int peer) {
+        return epoch.history().epoch() > 0 || firstPeers.sharesRules(peer);
     }
 
     private void received(int from, Message message, Runnable taken) {
         postHere(
                 () -> {
                     taken.run();
-                    if (context.sharesRules(from)) {
+                    if (sharesRules(from)) {
                         step(new Event.Received(from, message));
                         ticker.heard(now);
                     }
@@ -224,18 +268,18 @@ public final class Replica extends ReplicaLoop {
 
     /** Begins to take messages and to tick. */
     public void start() {
-        if (applier.applied() >= context.opened().tail().index()) {
+        if (applier.applied() >= epoch.opened().tail().index()) {
             replayed = true;
             listener.replayed();
         }
-        if (context.history().epoch() > 0 && settled()) {
+        if (epoch.history().epoch() > 0 && settled()) {
             post(listener::settled);
         }
         peers.open(traffic);
         applier.start();
         ticker.start();
         new HealthRounds(this, ticker, applier, admin, this::compareStates)
-                .start(new QuietSnapshot(context, applier, snapshots, admin));
+                .start(new QuietSnapshot(health.standing, applier, snapshots, admin));
     }
 
     private void compareStates() {
@@ -247,9 +291,9 @@ public final class Replica extends ReplicaLoop {
         return requests;
     }
 
-    /** See {@link ReplicaContext#settles}. */
+    /** See {@link ReplicaEpoch#settles}. */
     public boolean settled() {
-        return context.settles(applier.applied());
+        return epoch.settles(applier.applied());
     }
 
     /** Whether promises of this node may be missing. On the loop. */
@@ -272,8 +316,12 @@ public final class Replica extends ReplicaLoop {
         return snapshots.storeTransfer();
     }
 
+    public StoreCheckpoints checkpoints() {
+        return storage.store.checkpoints();
+    }
+
     public CatchUpServer.Served served() {
-        return new CatchUpServer.Served(context, applier.applied(), role.term(), readiness.leader(), this::offers);
+        return new CatchUpServer.Served(epoch, applier.applied(), role.term(), readiness.leader(), this::offers);
     }
 
     @Override
@@ -287,7 +335,7 @@ public final class Replica extends ReplicaLoop {
     }
 
     private Conditions conditions() {
-        return context.conditions();
+        return health.conditions;
     }
 
     /** The leader with which the group can commit, 0 for none. */
@@ -349,13 +397,13 @@ public final class Replica extends ReplicaLoop {
     }
 
     public void connected(int node, Transport.PeerHello theirs) {
-        if (context.setup().genesis().contains(node)) {
+        if (epoch.setup().genesis().contains(node)) {
             stepLater(new Event.PeerConnected(node, theirs.incarnation(), theirs.bootCounter()));
         }
     }
 
     public void disconnected(int node, boolean reset) {
-        if (context.setup().genesis().contains(node)) {
+        if (epoch.setup().genesis().contains(node)) {
             post(() -> {
                 absent.disconnected(node);
                 step(new Event.PeerUnreachable(node, reset));
@@ -364,14 +412,14 @@ public final class Replica extends ReplicaLoop {
     }
 
     /** See {@link StateExchange#received}. */
-    public void fromEngine(int sender, long epoch, Message message) {
+    public void fromEngine(int sender, long ofEpoch, Message message) {
         if (message instanceof Fingerprint wanted && wanted.part() == Fingerprint.KEYED_WANTED) {
             awaits(wanted.index());
         }
-        exchange.received(sender, epoch, message);
+        exchange.received(sender, ofEpoch, message);
         if (message instanceof Fingerprint theirs
                 && theirs.part() == Fingerprint.KEYED_STATE
-                && context.parts().storeBytes() > 0) {
+                && storage.storeBytes() > 0) {
             post(() -> absent.reported(sender, theirs.index()));
         }
     }
@@ -379,7 +427,7 @@ public final class Replica extends ReplicaLoop {
     /** Tells {@code learner} the index for a linearizable read, if this member would answer such a read. */
     public void nameReadIndex(int learner, long nonce) {
         post(() -> {
-            if (context.votes() && (context.everyMember() || role.role().leads())) {
+            if (epoch.votes() && (epoch.everyMember() || role.role().leads())) {
                 reads.addQuestion(
                         learner, index -> peers.send(traffic, learner, new EpochMessage.ReadIndex(nonce, index), 0));
             }
@@ -391,10 +439,8 @@ public final class Replica extends ReplicaLoop {
      * heartbeat, unless a member asks it for a read index. Any thread.
      */
     public void awaits(long position) {
-        if (position > applier.applied()
-                && !context.everyMember()
-                && !role.role().leads()) {
-            post(() -> reads.addQuestion(context.setup().self(), index -> {}));
+        if (position > applier.applied() && !epoch.everyMember() && !role.role().leads()) {
+            post(() -> reads.addQuestion(epoch.setup().self(), index -> {}));
         }
     }
 
@@ -405,7 +451,7 @@ public final class Replica extends ReplicaLoop {
 
     /** Whether other members may get the snapshot at {@code index}. */
     public boolean offers(long index) {
-        return context.parts().standing.shares(index) && applier.divergence.hasCompared(index);
+        return health.standing.shares(index) && applier.divergence.hasCompared(index);
     }
 
     /** See {@link ClientRequests#ownBundle}. */
@@ -419,7 +465,7 @@ public final class Replica extends ReplicaLoop {
      * @param tail proved entries up to the end of the epoch, of which some may have been handed over already
      * @param then see {@link Applier#leave}
      */
-    public void leave(long epoch, List<LogEntry> tail, boolean keepsState, Consumer<@Nullable EndedState> then) {
+    public void leave(long next, List<LogEntry> tail, boolean keepsState, Consumer<@Nullable EndedState> then) {
         stopped = true;
         ticker.stop();
         placement.cancelTimer();
@@ -428,7 +474,7 @@ public final class Replica extends ReplicaLoop {
         snapshots.stop();
         repair.abandon();
         gate.release();
-        context.frames().leftFor(epoch);
+        epoch.frames().leftFor(next);
         requests.leave();
         List<LogEntry> fetched =
                 tail.stream().filter(entry -> entry.index() > handed().index()).toList();
@@ -441,11 +487,11 @@ public final class Replica extends ReplicaLoop {
      * As {@link #leave}, at whatever entry execution has reached. {@code then} gets that state on the applying loop, or
      * null if the machine fails. A durable store stays at that state.
      */
-    public void retire(long epoch, Consumer<@Nullable FrozenGroup> then) {
+    public void retire(long next, Consumer<@Nullable FrozenGroup> then) {
         CompletableFuture<@Nullable FrozenGroup> last = new CompletableFuture<>();
         gate.release();
         applier.freezeAt(0, 0, last::complete);
-        leave(epoch, List.of(), false, none -> then.accept(last.getNow(null)));
+        leave(next, List.of(), false, none -> then.accept(last.getNow(null)));
     }
 
     /** Whether the state is large and owes a snapshot, so that a stop should save it to shorten the next start. */
@@ -483,9 +529,9 @@ public final class Replica extends ReplicaLoop {
         readiness.update(protocol, applier.applied(), now);
         String stall = conditions().all().get(Condition.STALLED);
         if (stall != null && !stall.equals(stallBefore)) {
-            LOG.warn("group {}: {}", context.group().name(), stall);
+            LOG.warn("group {}: {}", epoch.group().name(), stall);
         }
-        if (context.parts().storeSpace.isLow()) {
+        if (storage.storeSpace.isLow()) {
             conditions().raise(Condition.DISK_FULL, StoreSpace.LOW);
         } else if (diskFull || bundles.lacksSpace()) {
             conditions()
@@ -498,10 +544,7 @@ public final class Replica extends ReplicaLoop {
     }
 
     private boolean isAskedFor() {
-        return backpressure.held() != 0
-                || !bundles.isEmpty()
-                || !admin.isEmpty()
-                || context.parts().tenures.hasWork();
+        return backpressure.held() != 0 || !bundles.isEmpty() || !admin.isEmpty() || tenures.hasWork();
     }
 
     private boolean unoccupied() {
@@ -519,8 +562,8 @@ public final class Replica extends ReplicaLoop {
     public void failed(Throwable cause) {
         peers.stop();
         ticker.stop();
-        LOG.error("group {}: the replica has failed and stops", context.group().name(), cause);
-        context.fail(cause.toString());
+        LOG.error("group {}: the replica has failed and stops", epoch.group().name(), cause);
+        health.fail(cause.toString());
         rethrowFatal(cause);
     }
 
@@ -558,11 +601,11 @@ public final class Replica extends ReplicaLoop {
         Effect.RoleChanged before = role;
         role = change;
         refreshStatus();
-        context.parts().roleChanged();
+        health.roleChanged();
         if (change.role() == Role.RECOVERY && before.role() != Role.RECOVERY) {
             stateLoss.noticed();
         }
-        LeaderLog.changed(context, before, change);
+        LeaderLog.changed(epoch, health.counters, before, change);
         bundles.roleChanged(before);
         reads.leaderChanged();
         if (before.role().leads() && !change.role().leads()) {
@@ -578,8 +621,8 @@ public final class Replica extends ReplicaLoop {
         bundles.afterInputs(now);
         batcher.next(now);
         // A PBFT voter confirms a read by itself, and a Raft leader paces its own rounds.
-        boolean asksLeader = context.votes() && !context.everyMember() && role.role() == Role.FOLLOWER;
-        boolean asksOthers = asksLeader || !context.votes();
+        boolean asksLeader = epoch.votes() && !epoch.everyMember() && role.role() == Role.FOLLOWER;
+        boolean asksOthers = asksLeader || !epoch.votes();
         Long round = reads.nextRound(asksOthers);
         while (round != null) {
             step(new Event.ReadRequested(round));
@@ -596,18 +639,23 @@ public final class Replica extends ReplicaLoop {
         }
 
         @Override
+        public boolean lacksQuorum() {
+            return conditions().holds(Condition.NO_QUORUM);
+        }
+
+        @Override
         public void tick(long due) {
             post(() -> {
                 applier.pauses.since(due);
                 absent.keepLog(protocol, listener.neededAfter());
-                Set<Integer> inTransit = context.votersInTransit();
+                Set<Integer> inTransit = epoch.votersInTransit();
                 protocol.inTransit(inTransit);
                 step(new Event.Tick());
                 if (progress.overdueAtTick()) {
-                    context.writer().flush();
+                    storage.writer.flush();
                 }
                 gate.releaseIfRoom();
-                bundles.tick(now, context.quorumNeeds(inTransit) || inTransit.contains(role().leader()));
+                bundles.tick(now, epoch.quorumNeeds(inTransit, incarnations) || inTransit.contains(role().leader()));
                 readiness.ticked(due, now);
                 refreshStatus();
                 ticker.ticked(now);
@@ -624,14 +672,14 @@ public final class Replica extends ReplicaLoop {
 
         @Override
         public void applied(long index, long deadline, List<LogEntry> entries) {
-            long newCommands = context.parts().counters.newCommands.sumThenReset();
+            long newCommands = health.counters.newCommands.sumThenReset();
             postHere(() -> {
-                boolean settles = !context.settles(continuing) && context.settles(index);
+                boolean settles = !epoch.settles(continuing) && epoch.settles(index);
                 continuing = ended ? continuing : Math.max(continuing, index);
                 // A change is in force only when the new voters have committed an entry, so an empty one is due.
-                long nextDeadline = context.settles(index) ? deadline : 0;
+                long nextDeadline = epoch.settles(index) ? deadline : 0;
                 ticker.deadline(nextDeadline);
-                ChangeFeed changes = context.group().changes();
+                ChangeFeed changes = epoch.group().changes();
                 if (changes != null && changes.servesClients()) {
                     protocol.announceCommit();
                 }
@@ -639,7 +687,7 @@ public final class Replica extends ReplicaLoop {
                 step(new Event.Applied(index));
                 bundles.applied(index, nextDeadline, entries, newCommands);
                 listener.executed();
-                if (!replayed && index >= context.opened().tail().index()) {
+                if (!replayed && index >= epoch.opened().tail().index()) {
                     replayed = true;
                     refreshStatus();
                     listener.replayed();
@@ -655,7 +703,7 @@ public final class Replica extends ReplicaLoop {
             postHere(() -> {
                 ended = true;
                 batcher.spreadCommit();
-                context.writer().flush();
+                storage.writer.flush();
                 if (progress.durable() >= handover.index()) {
                     listener.ended(handover, next);
                 } else {
@@ -675,8 +723,8 @@ public final class Replica extends ReplicaLoop {
         @Override
         public void failed(Throwable cause) {
             peers.stop();
-            LOG.error("group {}: the state machine has failed", context.group().name(), cause);
-            context.fail("the state machine has failed: " + cause
+            LOG.error("group {}: the state machine has failed", epoch.group().name(), cause);
+            health.fail("the state machine has failed: " + cause
                     + (Advice.isIn(cause.toString())
                             ? ""
                             : "; a restart executes the same commands again, so correct the cause first"));

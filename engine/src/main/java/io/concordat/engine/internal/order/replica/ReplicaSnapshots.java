@@ -2,9 +2,10 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.engine.internal.context.GroupStorage;
 import io.concordat.engine.internal.context.KeptEpochs;
 import io.concordat.engine.internal.context.KeptSnapshots;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.log.EpochRecords;
@@ -54,35 +55,32 @@ final class ReplicaSnapshots {
     private volatile long snapshotIndex;
     private volatile long firstIndex;
 
-    ReplicaSnapshots(
-            ReplicaContext context,
-            Applier applier,
-            DurableProgress progress,
-            ReplicaLoop replica,
-            SnapshotServer.Sender sender) {
-        this.store = context.store();
-        this.applier = applier;
-        this.progress = progress;
+    record Parts(Applier applier, DurableProgress progress, SnapshotServer.Sender sender) {}
+
+    ReplicaSnapshots(ReplicaEpoch epoch, GroupStorage storage, ReplicaLoop replica, Parts parts) {
+        this.store = storage.store;
+        this.applier = parts.applier();
+        this.progress = parts.progress();
         this.replica = replica;
-        this.kept = context.parts().snapshots;
-        this.keptEpochs = context.parts().keptEpochs;
-        this.votes = context.votes();
-        this.history = context.history();
-        this.epochBoundary = context.boundary();
-        this.holdsEarlierEpochs = epochBoundary.index() > 0 && context.opened().snapshot() == null;
-        long rate = TransferQueue.rate(context.setup().settings());
+        this.kept = storage.snapshots;
+        this.keptEpochs = storage.keptEpochs;
+        this.votes = epoch.votes();
+        this.history = epoch.history();
+        this.epochBoundary = epoch.boundary();
+        this.holdsEarlierEpochs = epochBoundary.index() > 0 && epoch.opened().snapshot() == null;
+        long rate = TransferQueue.rate(epoch.setup().settings());
         this.fetching = new SnapshotFetch.Context(
-                context.parts().name,
-                context.clock(),
-                context.pool(),
+                storage.name,
+                epoch.clock(),
+                epoch.pool(),
                 replica.loop,
                 replica::post,
-                sender,
+                parts.sender(),
                 rate,
-                context.parts().node::bulkInTransit);
-        SnapshotMark marked = context.opened().snapshot();
+                epoch.setup()::bulkInTransit);
+        SnapshotMark marked = epoch.opened().snapshot();
         this.snapshotIndex = marked == null ? 0 : marked.index();
-        this.firstIndex = context.opened().firstIndex();
+        this.firstIndex = epoch.opened().firstIndex();
     }
 
     void received(int sender, SnapshotMessage message) {

@@ -1,8 +1,9 @@
 package io.concordat.engine.internal.order.replica;
 
 import io.concordat.engine.internal.change.epoch.EpochMessage;
+import io.concordat.engine.internal.context.GroupHealth;
 import io.concordat.engine.internal.context.RepairPauses;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.execution.apply.DivergenceWatch;
@@ -14,6 +15,7 @@ import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.SnapshotMark;
+import java.util.function.IntPredicate;
 
 /**
  * What a replica exchanges with its peers outside the protocol: fingerprints of the state, and snapshots for transfers
@@ -23,7 +25,7 @@ final class StateExchange {
     /** For one empty batch to be executed, before a snapshot is taken for another member. */
     private static final long NEXT_ENTRY_NANOS = 200_000_000;
 
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
     private final ReplicaLoop replica;
     private final DivergenceWatch divergence;
     private final ReplicaSnapshots snapshots;
@@ -32,6 +34,7 @@ final class StateExchange {
     private final AdminRequests admin;
     private final Batcher batcher;
     private final CheckpointRoots roots;
+    private final IntPredicate sharesRules;
     private final StateStanding standing;
     private final RepairPauses pauses;
     private final SnapshotServer.Sender peers;
@@ -44,11 +47,13 @@ final class StateExchange {
             OutvotedReplica outvoted,
             AdminRequests admin,
             Batcher batcher,
-            CheckpointRoots roots) {}
+            CheckpointRoots roots,
+            IntPredicate sharesRules) {}
 
     /** {@code peers} is called on the loop. */
-    StateExchange(ReplicaContext context, ReplicaLoop replica, Parts parts, SnapshotServer.Sender peers) {
-        this.context = context;
+    StateExchange(
+            ReplicaEpoch epoch, GroupHealth health, ReplicaLoop replica, Parts parts, SnapshotServer.Sender peers) {
+        this.epoch = epoch;
         this.replica = replica;
         this.divergence = parts.divergence();
         this.snapshots = parts.snapshots();
@@ -57,8 +62,9 @@ final class StateExchange {
         this.admin = parts.admin();
         this.batcher = parts.batcher();
         this.roots = parts.roots();
-        this.standing = context.parts().standing;
-        this.pauses = context.parts().repairPauses;
+        this.sharesRules = parts.sharesRules();
+        this.standing = health.standing;
+        this.pauses = health.repairPauses;
         this.peers = peers;
     }
 
@@ -81,7 +87,7 @@ final class StateExchange {
 
     /** Members whose protocol does not compare states do so by snapshots: equal indexes must have equal states. */
     void taken(SnapshotMark mark) {
-        if (!context.everyMember()) {
+        if (!epoch.everyMember()) {
             divergence.snapshotTaken(mark.index(), mark.id().root());
             SnapshotMessage taken =
                     new SnapshotMessage.Taken(mark.index(), mark.id().root());
@@ -95,9 +101,9 @@ final class StateExchange {
     }
 
     /** A message of the engine whose envelope names {@code epoch}. A transfer may have a source in a later one. */
-    void received(int sender, long epoch, Message message) {
-        boolean ours = epoch == context.groupContext().epoch() || !context.changes();
-        if (!context.sharesRules(sender)) {
+    void received(int sender, long ofEpoch, Message message) {
+        boolean ours = ofEpoch == epoch.groupContext().epoch() || !epoch.changes();
+        if (!sharesRules.test(sender)) {
             return;
         }
         if (message instanceof SnapshotMessage piece && (ours || message instanceof SnapshotMessage.Piece)) {
@@ -124,7 +130,7 @@ final class StateExchange {
         if (message instanceof EpochMessage.Offers offers && ours) {
             replica.post(() -> outvoted.offered(sender, offers));
         }
-        if (message instanceof EpochMessage && ours && !context.votes()) {
+        if (message instanceof EpochMessage && ours && !epoch.votes()) {
             replica.stepLater(new Event.Received(sender, message));
         }
     }
@@ -139,10 +145,10 @@ final class StateExchange {
     /** Takes a snapshot for the repair of {@code member}. It must be newer than the snapshots of that member. */
     void snapshotFor(int member) {
         replica.post(() -> {
-            if (context.votes() && context.sharesRules(member) && pauses.grants(member, context.now())) {
+            if (epoch.votes() && sharesRules.test(member) && pauses.grants(member, epoch.now())) {
                 batcher.spreadCommit();
                 replica.loop.schedule(
-                        context.everyMember() ? 0 : NEXT_ENTRY_NANOS,
+                        epoch.everyMember() ? 0 : NEXT_ENTRY_NANOS,
                         () -> replica.post(() -> admin.request(new AdminRequest.TakeSnapshot(), outcome -> {})));
             }
         });

@@ -1,6 +1,8 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.PeerIncarnations;
+import io.concordat.engine.internal.context.ReplicaEpoch;
+import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.runtime.internal.Logs;
@@ -13,7 +15,9 @@ import org.slf4j.Logger;
 final class StateLossMonitor {
     private static final Logger LOG = Logs.of(StateLossMonitor.class);
 
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final LogWriter writer;
+    private final PeerIncarnations incarnations;
     private final Protocol protocol;
     private boolean lost;
 
@@ -27,10 +31,12 @@ final class StateLossMonitor {
     private long recoveredAt = -1;
 
     /** Begins with a loss that the log or the protocol has detected at the start. */
-    StateLossMonitor(ReplicaContext context, Protocol protocol) {
-        this.context = context;
+    StateLossMonitor(ReplicaEpoch epoch, LogWriter writer, PeerIncarnations incarnations, Protocol protocol) {
+        this.epoch = epoch;
+        this.writer = writer;
+        this.incarnations = incarnations;
         this.protocol = protocol;
-        this.stored = context.opened().recovery() instanceof Recovery.StateLoss;
+        this.stored = epoch.opened().recovery() instanceof Recovery.StateLoss;
         if (protocol.status().stateLost() && !stored) {
             suspected();
         }
@@ -41,7 +47,7 @@ final class StateLossMonitor {
     void suspected() {
         stored = true;
         recoveredAt = -1;
-        context.writer().stateLost(context.opened().log());
+        writer.stateLost(epoch.opened().log());
     }
 
     /** The protocol has taken the suspicion, or has stopped. */
@@ -70,8 +76,7 @@ final class StateLossMonitor {
                 && executed >= Math.min(recoveredAt, protocol.status().lastIndex())) {
             recoveredAt = -1;
             stored = false;
-            context.writer()
-                    .recovered(context.opened().log(), context.incarnations().recovered());
+            writer.recovered(epoch.opened().log(), incarnations.recovered());
         }
     }
 
@@ -81,24 +86,24 @@ final class StateLossMonitor {
             recoveredAt = protocol.status().lastIndex();
             LOG.info(
                     "group {}: this replica has recovered its state and takes part again",
-                    context.group().name());
+                    epoch.group().name());
         }
     }
 
     private void begin() {
         lost = true;
-        if (context.setup().genesis().members().size() == 1) {
+        if (epoch.setup().genesis().members().size() == 1) {
             LOG.error(
                     "group {}: its only member lost its disk state ({}), and there is no other member to"
                             + " recover from. Mount its volume, restore a backup, or create a new group",
-                    context.group().name(),
+                    epoch.group().name(),
                     protocol.status().recovery());
             return;
         }
         LOG.warn(
                 "group {}: this replica lost its disk state ({}). It does not count towards the quorum until the"
                         + " other members have confirmed its recovery. Avoid taking another disk offline",
-                context.group().name(),
+                epoch.group().name(),
                 protocol.status().recovery());
     }
 

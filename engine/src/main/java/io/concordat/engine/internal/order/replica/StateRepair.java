@@ -2,10 +2,12 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.engine.internal.change.epoch.EpochMessage;
 import io.concordat.engine.internal.change.epoch.SnapshotOffers;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupStorage;
 import io.concordat.engine.internal.context.Outvoted;
 import io.concordat.engine.internal.context.PeerOutput;
 import io.concordat.engine.internal.context.RepairPauses;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.context.StateStanding;
 import io.concordat.engine.internal.execution.apply.Applier;
@@ -29,7 +31,9 @@ import org.slf4j.Logger;
 final class StateRepair {
     private static final Logger LOG = Logs.of(StateRepair.class);
 
-    final ReplicaContext context;
+    final ReplicaEpoch epoch;
+    final GroupHealth health;
+    private final GroupStorage storage;
     final Applier applier;
     private final ReplicaLoop replica;
 
@@ -37,7 +41,7 @@ final class StateRepair {
     private final DurableProgress log;
     private final ReplicaSnapshots snapshots;
     private final SnapshotOffers offers;
-    private final PeerOutput peers;
+    final PeerOutput peers;
     private final StateStanding standing;
     private final RepairPauses pauses;
 
@@ -51,22 +55,21 @@ final class StateRepair {
     private long replacedAt;
     private boolean fresh;
 
-    StateRepair(
-            ReplicaContext context,
-            ReplicaLoop replica,
-            ApplyGate gate,
-            DurableProgress log,
-            ReplicaSnapshots snapshots) {
-        this.context = context;
+    record Parts(PeerOutput peers, ApplyGate gate, DurableProgress log, ReplicaSnapshots snapshots) {}
+
+    StateRepair(ReplicaEpoch epoch, GroupHealth health, GroupStorage storage, ReplicaLoop replica, Parts parts) {
+        this.epoch = epoch;
+        this.health = health;
+        this.storage = storage;
         this.replica = replica;
-        this.applier = gate.applier;
-        this.gate = gate;
-        this.log = log;
-        this.snapshots = snapshots;
-        this.peers = context.parts().peers;
-        this.standing = context.parts().standing;
-        this.pauses = context.parts().repairPauses;
-        this.offers = new SnapshotOffers(context.history());
+        this.applier = parts.gate().applier;
+        this.gate = parts.gate();
+        this.log = parts.log();
+        this.snapshots = parts.snapshots();
+        this.peers = parts.peers();
+        this.standing = health.standing;
+        this.pauses = health.repairPauses;
+        this.offers = new SnapshotOffers(epoch.history());
     }
 
     /** Once a second. {@code found} is null while no quorum of equal states is known: then nothing is replaced. */
@@ -75,8 +78,8 @@ final class StateRepair {
             offers.clear();
         }
         // A node without epochs knows no offers.
-        quorum = context.changes() ? found : null;
-        long now = context.now();
+        quorum = epoch.changes() ? found : null;
+        long now = epoch.now();
         if (quorum != null && !underWay() && pauses.transfers.over(now)) {
             boolean wishes = pauses.wishes.take(now);
             for (int voter : quorum.by()) {
@@ -99,7 +102,7 @@ final class StateRepair {
         if (choice != null) {
 
             SnapshotId id = choice.id();
-            context.parts().snapshots.keepForRepair(id);
+            storage.snapshots.keepForRepair(id);
             fetch = snapshots.newFetch(id, choice.sourcesAmong(quorum.by()), outcome -> fetched(id, outcome));
             fetch.start();
         }
@@ -117,14 +120,14 @@ final class StateRepair {
         }
         fetch = null;
         if (outcome instanceof Event.SnapshotFailed failed) {
-            LOG.warn("group {}: the repair begins again: {}", context.group().name(), failed.reason());
+            LOG.warn("group {}: the repair begins again: {}", epoch.group().name(), failed.reason());
             ended();
             return;
         }
         // The log is read, so all that was executed must be on the disk. PBFT executes before that.
         replacing = true;
         gate.hold(true);
-        context.writer().flush();
+        storage.writer.flush();
         log.afterAll(() -> {
             if (snapshots.firstIndex() - 1 <= id.index()) {
                 applier.repair(id, index -> replica.post(() -> replaced(outcome, id, index)));
@@ -145,10 +148,10 @@ final class StateRepair {
             LOG.warn(
                     "group {}: the state was replaced by the snapshot of a quorum at index {}, and the log is executed"
                             + " up to {}",
-                    context.group().name(),
+                    epoch.group().name(),
                     id.index(),
                     index);
-            if (id.index() > context.boundary().index()) {
+            if (id.index() > epoch.boundary().index()) {
                 // It now counts as a snapshot of this replica. Under PBFT a machine that keeps diverging gets no other
                 // one proved.
                 replica.step(ready);
@@ -158,8 +161,8 @@ final class StateRepair {
     }
 
     private void ended() {
-        context.parts().snapshots.keepForRepair(null);
-        pauses.transfers.begin(context.now());
+        storage.snapshots.keepForRepair(null);
+        pauses.transfers.begin(epoch.now());
         quorum = null;
         offers.clear();
         held.forEach(replica::post);
@@ -228,7 +231,7 @@ final class StateRepair {
         } else if (quorum == null) {
             return "it waits until it has compared its state with a quorum";
         }
-        return pauses.transfers.over(context.now())
+        return pauses.transfers.over(epoch.now())
                 ? "it waits for a snapshot from nodes " + quorum.by()
                 : "the last repair had no lasting effect, so it pauses before it tries again";
     }

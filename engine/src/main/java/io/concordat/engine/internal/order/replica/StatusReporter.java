@@ -6,7 +6,10 @@ import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Rotation;
 import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.context.GroupCounters;
-import io.concordat.engine.internal.context.ReplicaContext;
+import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.context.GroupStorage;
+import io.concordat.engine.internal.context.NodeCrypto;
+import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.Trust;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.apply.Applier;
@@ -32,7 +35,10 @@ final class StatusReporter {
     private static final int MAX_WAITING = 256;
     private static final long MAX_WAIT_MILLIS = 60_000;
 
-    private final ReplicaContext context;
+    private final ReplicaEpoch epoch;
+    private final GroupHealth health;
+    private final GroupStorage storage;
+    private final NodeCrypto crypto;
     private final Applier applier;
     private final ReplicaSnapshots snapshots;
     private final Backpressure backpressure;
@@ -47,21 +53,21 @@ final class StatusReporter {
 
     private record Wait(ClientConnection from, long index) {}
 
+    record Parts(Applier applier, ReplicaSnapshots snapshots, Backpressure backpressure, Readiness readiness) {}
+
     /** {@code readiness} is thread-safe, so that many requests do not load the replica's loop. */
-    StatusReporter(
-            ReplicaContext context,
-            Applier applier,
-            ReplicaSnapshots snapshots,
-            Backpressure backpressure,
-            Readiness readiness) {
-        this.context = context;
-        this.applier = applier;
-        this.snapshots = snapshots;
-        this.backpressure = backpressure;
-        this.readiness = readiness;
+    StatusReporter(ReplicaEpoch epoch, GroupHealth health, GroupStorage storage, NodeCrypto crypto, Parts parts) {
+        this.epoch = epoch;
+        this.health = health;
+        this.storage = storage;
+        this.crypto = crypto;
+        this.applier = parts.applier();
+        this.snapshots = parts.snapshots();
+        this.backpressure = parts.backpressure();
+        this.readiness = parts.readiness();
         long turn = Rotation.intervalNanos(
-                Rotation.forGroup(context.setup().settings(), context.group().name()));
-        this.rotationMillis = context.everyMember() && turn != Long.MAX_VALUE ? turn / 1_000_000 : 0;
+                Rotation.forGroup(epoch.setup().settings(), epoch.group().name()));
+        this.rotationMillis = epoch.everyMember() && turn != Long.MAX_VALUE ? turn / 1_000_000 : 0;
     }
 
     /**
@@ -75,7 +81,7 @@ final class StatusReporter {
             return;
         }
         boolean withoutHash = request.getAtIndex() == Long.MAX_VALUE && request.getWaitMillis() == 0;
-        if (withoutHash || context.conditions().holds(Condition.MACHINE_BLOCKED)) {
+        if (withoutHash || health.conditions.holds(Condition.MACHINE_BLOCKED)) {
             // There will be no state hash, so the answer need not wait for the state machine.
             answered.run();
             send(from, request.getId(), readiness.status(), null);
@@ -92,7 +98,7 @@ final class StatusReporter {
                     }
                     waiting.giveBack(1);
                 }
-                FrozenGroup shown = context.parts().standing.allows(Trust.Use.REPORT) ? frozen : null;
+                FrozenGroup shown = health.standing.allows(Trust.Use.REPORT) ? frozen : null;
                 applier.hasher.hash(shown, state -> new Hashed(state.index(), state.root()), hashed -> {
                     // Before the answer, which contains the bytes held for clients.
                     answered.run();
@@ -123,7 +129,7 @@ final class StatusReporter {
 
     private void send(ClientConnection to, long id, Protocol.Status current, @Nullable Hashed hashed) {
         StatusReply.Builder reply = metrics(current).setId(id);
-        context.setup().facts().certificates().ifPresent(reply::setCertificates);
+        epoch.setup().facts().certificates().ifPresent(reply::setCertificates);
         if (hashed != null) {
             reply.setStateHash(ClientFrames.wrap(hashed.root().bytes())).setStateIndex(hashed.index());
         }
@@ -131,7 +137,7 @@ final class StatusReporter {
     }
 
     private void send(ClientConnection to, StatusReply.Builder reply) {
-        to.send(new Frame(Frame.Kind.STATUS_REPLY, context.groupId(), ClientFrames.bytes(reply.build()), List.of()));
+        to.send(new Frame(Frame.Kind.STATUS_REPLY, epoch.groupId(), ClientFrames.bytes(reply.build()), List.of()));
     }
 
     /** Everything but the state hash. Any thread. */
@@ -157,34 +163,33 @@ final class StatusReporter {
                 .setCatchUpIndex(readiness.catchUpIndex())
                 .setLastIndex(status.lastIndex())
                 .setAppliedIndex(applied)
-                .putAllConditions(context.conditions().all())
-                .putAllWarnings(context.conditions().warnings());
+                .putAllConditions(health.conditions.all())
+                .putAllWarnings(health.conditions.warnings());
     }
 
     private StatusReply.Builder metrics(Protocol.Status status) {
-        LogWriter writer = context.writer();
-        GroupCounters counters = context.parts().counters;
+        LogWriter writer = storage.writer;
+        GroupCounters counters = health.counters;
         StatusReply.Builder reply = brief(status);
-        if (context.parts().snapshots.store.checkpoints().inUse()) {
-            reply.setStoreBytes(context.parts().storeBytes());
+        if (storage.store.checkpoints().inUse()) {
+            reply.setStoreBytes(storage.storeBytes());
         }
-        context.parts().storeSpace.spareBytes().ifPresent(reply::setStoreSpareBytes);
-        return reply.setNode(context.self())
-                .setSnapshotUnderWay(context.store().hasDrafts())
-                .setGroup(context.group().name())
-                .setProtocol(context.setup().protocol().name())
+        storage.storeSpace.spareBytes().ifPresent(reply::setStoreSpareBytes);
+        return reply.setNode(epoch.self())
+                .setSnapshotUnderWay(storage.store.hasDrafts())
+                .setGroup(epoch.group().name())
+                .setProtocol(epoch.setup().protocol().name())
                 .setSnapshotIndex(snapshots.snapshotIndex())
-                .setFirstIndex(Math.min(
-                        snapshots.firstIndex(), context.parts().keptEpochs.firstIndex()))
-                .setCpuSeconds(context.setup().facts().cpuSeconds())
-                .setTls(context.setup().facts().tls())
-                .setSigned(context.setup().signing())
-                .setSync(context.setup().facts().sync())
+                .setFirstIndex(Math.min(snapshots.firstIndex(), storage.keptEpochs.firstIndex()))
+                .setCpuSeconds(epoch.setup().facts().cpuSeconds())
+                .setTls(epoch.setup().facts().tls())
+                .setSigned(epoch.setup().signing())
+                .setSync(epoch.setup().facts().sync())
                 .setSyncs(writer.syncs())
                 .setSyncMicrosP50(writer.syncMicrosP50())
                 .setSyncWaitMicros(writer.waitNanos() / 1_000)
-                .setSignatures(context.counters().signatures.sum())
-                .setVerifications(context.counters().verifications.sum())
+                .setSignatures(crypto.signatures.sum())
+                .setVerifications(crypto.verifications.sum())
                 .setLongestPauseMillis(applier.pauses.longestMillis())
                 .setBatches(counters.batches.sum())
                 .setCommands(counters.commands.sum())
@@ -194,7 +199,7 @@ final class StatusReporter {
                 .setRequests(counters.requests.sum())
                 .setRequestNanos(counters.requestNanos.sum())
                 .setApplyNanos(counters.applyNanos.sum())
-                .setByzantineReports(context.counters().byzantineReports.sum())
+                .setByzantineReports(crypto.byzantineReports.sum())
                 .setLastViewChange(counters.lastViewChange)
                 .setRotationMillis(rotationMillis)
                 .setStateDamaged(applier.stateIsDamaged())
@@ -204,7 +209,7 @@ final class StatusReporter {
                 .setLeaderTaskFailures(counters.leaderTaskFailures.sum())
                 .setStoreViews(counters.views.use().open())
                 .setStoreViewAgeMillis(counters.views.use().oldestNanos() / 1_000_000)
-                .setDifferedAt(context.parts().standing.differsAt())
+                .setDifferedAt(health.standing.differsAt())
                 .putAllDifferedFrom(applier.divergence.firstDifferences())
                 .setStateBytes(applier.gauges.room.ofGroup().bytes())
                 .setStateLimitBytes(applier.gauges.room.ofGroup().limit().bytes())
@@ -212,9 +217,9 @@ final class StatusReporter {
                 .setStateWarning(applier.gauges.room.warning())
                 .setReadyKnown(true)
                 .setRelease(Release.NUMBER)
-                .setChanges(context.changes())
+                .setChanges(epoch.changes())
                 .putAllMachine(withEscapedNames(applier.gauges.metrics()))
-                .putAllWire(context.setup().facts().wire());
+                .putAllWire(epoch.setup().facts().wire());
     }
 
     /** A name may hold a client's text, and exporters of metrics let most control characters through. */

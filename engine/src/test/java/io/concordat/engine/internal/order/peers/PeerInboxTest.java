@@ -6,7 +6,8 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.context.SharedByGroups;
+import io.concordat.engine.internal.context.InlineTime;
+import io.concordat.engine.internal.context.NodePeers;
 import io.concordat.engine.internal.order.replica.PlainFacts;
 import io.concordat.engine.internal.order.replica.StepStage;
 import io.concordat.transport.Frame;
@@ -26,23 +27,26 @@ class PeerInboxTest implements Flow {
     private static final Frame VIEW_CHANGE = frame(40_000);
 
     private final StepStage stage = new StepStage();
-    private final SharedByGroups node = new SharedByGroups(new HostSetup(
-            1,
-            Bytes.EMPTY,
+    private final NodePeers node = new NodePeers(
+            new HostSetup(
+                    1,
+                    Bytes.EMPTY,
+                    null,
+                    true,
+                    EpochStart.PLAIN,
+                    Limits.DEFAULTS,
+                    null,
+                    IntStream.range(0, GROUPS)
+                            .mapToObj(id -> new HostSetup.HostedGroup(id, "g" + id, () -> null))
+                            .toList(),
+                    null,
+                    null,
+                    stage,
+                    null,
+                    null,
+                    new PlainFacts()),
             null,
-            true,
-            EpochStart.PLAIN,
-            Limits.DEFAULTS,
-            null,
-            IntStream.range(0, GROUPS)
-                    .mapToObj(id -> new HostSetup.HostedGroup(id, "g" + id, () -> null))
-                    .toList(),
-            null,
-            null,
-            stage,
-            null,
-            null,
-            new PlainFacts()));
+            new InlineTime(stage.workClock()));
     private final List<Runnable> atLoops = new ArrayList<>();
     private boolean paused;
 

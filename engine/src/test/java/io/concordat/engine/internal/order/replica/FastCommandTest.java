@@ -17,23 +17,14 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Handover;
 import io.concordat.config.Limits;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.change.epoch.FixedEpoch;
-import io.concordat.engine.internal.context.ConfirmedStates;
 import io.concordat.engine.internal.context.GroupCounters;
-import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.engine.internal.context.NodeParts;
-import io.concordat.engine.internal.context.OpenedGroup;
-import io.concordat.engine.internal.context.ReplicaContext;
-import io.concordat.engine.internal.context.SharedByGroups;
 import io.concordat.engine.internal.execution.apply.Applier;
-import io.concordat.engine.internal.host.GroupOpener;
 import io.concordat.engine.internal.log.disk.InMemoryDisk;
 import io.concordat.engine.internal.order.intake.Backpressure;
 import io.concordat.engine.internal.order.intake.PendingReads;
 import io.concordat.engine.internal.order.intake.QueryCaller;
 import io.concordat.engine.internal.order.intake.RequestDeadlines;
 import io.concordat.engine.internal.order.intake.Routes;
-import io.concordat.engine.internal.order.peers.PeerTraffic;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -85,22 +76,9 @@ class FastCommandTest {
                 null,
                 new PlainFacts());
         try {
-            FixedEpoch epochs = new FixedEpoch(setup);
-            OpenedGroup opened = new GroupOpener(setup, epochs, 1).openAll().get(0);
-            NodeParts node = new NodeParts(
-                    setup,
-                    epochs,
-                    null,
-                    stage.newLoop("read"),
-                    null,
-                    new SharedByGroups(setup),
-                    new ConfirmedStates(setup.disk(), setup.runtime()),
-                    reason -> {});
-
-            ReplicaContext home = new ReplicaContext(
-                    new GroupParts(node, opened, new PeerTraffic(node, opened.known())), opened.start());
+            OpenedParts opened = new OpenedParts(setup);
             machines.clear();
-            return new Applier(home, opened.start(), new Routes(Limits.DEFAULTS), new Unheard());
+            return opened.applier(new Routes(Limits.DEFAULTS), new Unheard());
         } catch (StartRefused e) {
             throw new AssertionError(e);
         }

@@ -49,7 +49,7 @@ class OrderedQueriesTest {
     @Test
     void aStateThatWasOutvotedMeanwhileGivesNoAnswer() {
         group.order(1, "k");
-        group.parts.standing.outvoted(new Outvoted(List.of(2, 3), 2));
+        group.parts.health.standing.outvoted(new Outvoted(List.of(2, 3), 2));
 
         assertThat(answers()).containsExactly("NOT_LEADER");
     }

@@ -86,7 +86,7 @@ class ReaderQueriesTest {
         during("k", state -> state.put(KEY, KEY));
 
         assertThat(answersAfter("k")).containsExactly("none", "INTERNAL");
-        assertThat(group.parts.counters.failures.failedCalls()).isEqualTo(1);
+        assertThat(group.parts.health.counters.failures.failedCalls()).isEqualTo(1);
     }
 
     @Test
@@ -141,9 +141,9 @@ class ReaderQueriesTest {
     @ValueSource(booleans = {false, true})
     void aStateThatWasOutvotedMeanwhileGivesNoAnswer(boolean confirmedAgain) {
         during("k", state -> {
-            group.parts.standing.outvoted(new Outvoted(List.of(2, 3), 2));
+            group.parts.health.standing.outvoted(new Outvoted(List.of(2, 3), 2));
             if (confirmedAgain) {
-                group.parts.standing.confirmed(2, 0, 2);
+                group.parts.health.standing.confirmed(2, 0, 2);
             }
         });
 
@@ -258,7 +258,10 @@ class ReaderQueriesTest {
     void onlyAQueryThatHasNotBegunIsReportedAsLate() {
         List<Long> reported = new ArrayList<>();
         LateReads late = new LateReads(
-                group.callerOf(group.client), group.parts.loop, group.stage.clock(), read -> reported.add(read.id()));
+                group.callerOf(group.client),
+                group.parts.loops.protocol,
+                group.stage.clock(),
+                read -> reported.add(read.id()));
         group.admitted = late::add;
         during("long", state -> group.stage.advance(Duration.ofSeconds(6)));
         group.timeout = Duration.ofMillis(10_200);

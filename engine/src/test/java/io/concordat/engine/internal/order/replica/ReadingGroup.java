@@ -22,17 +22,10 @@ import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.change.epoch.FixedEpoch;
-import io.concordat.engine.internal.context.ConfirmedStates;
 import io.concordat.engine.internal.context.GroupCounters;
 import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.engine.internal.context.NodeParts;
-import io.concordat.engine.internal.context.OpenedGroup;
-import io.concordat.engine.internal.context.ReplicaContext;
-import io.concordat.engine.internal.context.SharedByGroups;
 import io.concordat.engine.internal.execution.FaultyKeyedStore;
 import io.concordat.engine.internal.execution.apply.Applier;
-import io.concordat.engine.internal.host.GroupOpener;
 import io.concordat.engine.internal.log.disk.InMemoryDisk;
 import io.concordat.engine.internal.order.intake.Arrival;
 import io.concordat.engine.internal.order.intake.Backpressure;
@@ -42,7 +35,6 @@ import io.concordat.engine.internal.order.intake.QueryCaller;
 import io.concordat.engine.internal.order.intake.RequestDeadlines;
 import io.concordat.engine.internal.order.intake.Routes;
 import io.concordat.engine.internal.order.intake.SessionKey;
-import io.concordat.engine.internal.order.peers.PeerTraffic;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.Budget;
@@ -196,20 +188,9 @@ final class ReadingGroup {
                 new Ed25519Verifier(),
                 new PlainFacts());
         try {
-            FixedEpoch epochs = new FixedEpoch(setup);
-            OpenedGroup opened = new GroupOpener(setup, epochs, 1).openAll().get(0);
-            NodeParts node = new NodeParts(
-                    setup,
-                    epochs,
-                    null,
-                    stage.newLoop("read"),
-                    null,
-                    new SharedByGroups(setup),
-                    new ConfirmedStates(setup.disk(), stage),
-                    reason -> {});
-            parts = new GroupParts(node, opened, new PeerTraffic(node, opened.known()));
-            applier = new Applier(
-                    new ReplicaContext(parts, opened.start()), opened.start(), routes, new FastCommandTest.Unheard());
+            OpenedParts opened = new OpenedParts(setup);
+            parts = opened.parts;
+            applier = opened.applier(routes, new FastCommandTest.Unheard());
         } catch (StartRefused e) {
             throw new AssertionError(e);
         }
@@ -310,7 +291,7 @@ final class ReadingGroup {
 
     /** As the metrics count them. */
     long callsOf(String method) {
-        return parts.node.shared().usage.calls.byKind().entrySet().stream()
+        return parts.node.usage.calls.byKind().entrySet().stream()
                 .filter(row -> row.getKey().method().equals(method))
                 .mapToLong(row -> row.getValue().count())
                 .sum();

@@ -99,7 +99,7 @@ class RehearsalsTest {
                 .containsExactly("open", "error=1", "open", "reads=1", "open", "writes=1", "open", "sector=1");
         assertThat(group.store.readFromViews).hasSizeLessThan(2_000);
         assertThat(((StoreState) group.store.state()).failure()).isNull();
-        assertThat(group.parts.counters.failures.failedCalls()).isZero();
+        assertThat(group.parts.health.counters.failures.failedCalls()).isZero();
         assertThat(rehearsed("a=2", "b=2")).containsExactly("open", "b=2");
     }
 
