@@ -4,13 +4,9 @@ module io.concordat.pbft {
     requires transitive io.concordat.core;
 
     exports io.concordat.pbft;
-    exports io.concordat.pbft.internal to
-            io.concordat.simulation;
 
     // Byzantine replicas change the fields of messages by reflection.
     opens io.concordat.pbft to
-            io.concordat.simulation;
-    opens io.concordat.pbft.internal to
             io.concordat.simulation;
 
     provides io.concordat.protocol.ProtocolFactory with

@@ -1,7 +1,7 @@
 package io.concordat.pbft;
 
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.pbft.internal.Announcement;
+import io.concordat.pbft.PbftMessage.Announcement;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

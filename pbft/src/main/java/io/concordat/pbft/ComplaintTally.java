@@ -1,7 +1,7 @@
 package io.concordat.pbft;
 
-import io.concordat.pbft.internal.Complaints;
-import io.concordat.pbft.internal.Complaints.Complaint;
+import io.concordat.pbft.PbftMessage.Complaints;
+import io.concordat.pbft.PbftMessage.Complaints.Complaint;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

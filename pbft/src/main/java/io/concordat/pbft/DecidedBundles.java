@@ -14,16 +14,16 @@ final class DecidedBundles {
     /** An entry takes about a sixth of this. */
     private static final int CACHE_BYTES_PER_ENTRY = 1_024;
 
-    private final Map<Hash, Decision> decisions = new LinkedHashMap<>();
+    /** The slot of each. */
+    private final Map<Hash, Long> decisions = new LinkedHashMap<>();
+
     private long applied;
 
-    private record Decision(long index, long at) {}
-
-    void add(Batch batch, long now) {
-        Decision decision = new Decision(batch.index(), now);
+    void add(Batch batch) {
+        Long slot = batch.index();
         for (Bundle bundle : batch.bundles()) {
             decisions.remove(bundle.digest());
-            decisions.put(bundle.digest(), decision);
+            decisions.put(bundle.digest(), slot);
         }
         while (decisions.size() > MOST) {
             decisions.remove(decisions.keySet().iterator().next());
@@ -37,25 +37,19 @@ final class DecidedBundles {
     /** Forgets executed bundles beyond the group's part of the heap. A late copy of one only costs a slot. */
     void trim(int cacheBytes) {
         int most = Math.max(LEAST, cacheBytes / CACHE_BYTES_PER_ENTRY);
-        Iterator<Decision> oldest = decisions.values().iterator();
-        while (decisions.size() > most && oldest.next().index() <= applied) {
+        Iterator<Long> oldest = decisions.values().iterator();
+        while (decisions.size() > most && oldest.next() <= applied) {
             oldest.remove();
         }
     }
 
     /** Whether the state machine will still execute the bundle, and so answer whoever waits for it. */
     boolean awaitsExecution(Bundle bundle) {
-        Decision decision = decisions.get(bundle.digest());
-        return decision != null && decision.index() > applied;
+        return inOrAfterSlot(bundle, applied + 1);
     }
 
     boolean inOrAfterSlot(Bundle bundle, long index) {
-        Decision decision = decisions.get(bundle.digest());
-        return decision != null && decision.index() >= index;
-    }
-
-    boolean after(Bundle bundle, long nanos) {
-        Decision decision = decisions.get(bundle.digest());
-        return decision != null && decision.at() - nanos > 0;
+        Long slot = decisions.get(bundle.digest());
+        return slot != null && slot >= index;
     }
 }

@@ -4,7 +4,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.PbftMessage.Decided;
 import io.concordat.pbft.SlotWindow.Slot;
-import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Message.Relevance;
 
 /**
@@ -43,7 +42,7 @@ final class EnvelopeFilter implements Relevance {
             // The end of an answer may need a further request even if it is a duplicate.
             return index > now.executed() || Decided.hasMore(body);
         }
-        return kind != Complaints.KIND || term >= now.view();
+        return kind != PbftMessage.Type.COMPLAINT.code() || term >= now.view();
     }
 
     /** A VIEW-CHANGE has a certificate for each prepared slot of the window, and a NEW-VIEW has a quorum of those. */

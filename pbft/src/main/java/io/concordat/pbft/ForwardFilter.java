@@ -26,16 +26,12 @@ final class ForwardFilter {
     /**
      * Whether the bundle may wait for a batch. It needs none if it has crossed its decision on the way.
      *
-     * @param next the first slot that the sender had not executed; 0 below revision 4, where time must tell
+     * @param next the first slot that the sender had not executed
      */
     boolean admits(int sender, Bundle bundle, long next) {
         Allowance allowance = allowances.computeIfAbsent(sender, s -> new Allowance(perSecond));
-        // A backup that waits for an older decision again has no stored reply, or runs release 0.3: it needs a slot.
-        boolean settled = next > 0
-                ? core.decided.inOrAfterSlot(bundle, next)
-                : core.decided.after(
-                        bundle,
-                        core.now() - core.config.transitNanos(bundle.encoded().length()));
+        // A backup that waits for an older decision again has no stored reply, so it needs a slot.
+        boolean settled = core.decided.inOrAfterSlot(bundle, next);
         return !settled && allowance.take(bundle.encoded().length(), core.now());
     }
 }

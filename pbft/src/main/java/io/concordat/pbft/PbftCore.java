@@ -8,7 +8,7 @@ import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.pbft.internal.Complaints;
+import io.concordat.pbft.PbftMessage.Complaints;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.PeerAccounts;
 import io.concordat.protocol.ProtocolStart;

@@ -2,11 +2,13 @@ package io.concordat.pbft;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
+import io.concordat.batch.GroupContext;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
+import io.concordat.crypto.Signer;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.CommitCertificate;
 import io.concordat.pbft.Certificates.Phase;
@@ -44,7 +46,9 @@ public sealed interface PbftMessage extends Message {
         FORWARD(Forward.class, Lane.REPLICATION),
         STATE_REQUEST(StateRequest.class, Lane.CONTROL),
         STATE_REPLY(StateReply.class, Lane.CONTROL),
-        OFFER(Offer.class, Lane.CONTROL);
+        OFFER(Offer.class, Lane.CONTROL),
+        COMPLAINT(Complaints.class, Lane.CONTROL),
+        ANNOUNCEMENT(Announcement.class, Lane.CONTROL);
 
         /** By code. {@code values()} would copy the array for every message. */
         private static final List<Type> ALL = List.of(values());
@@ -443,8 +447,13 @@ public sealed interface PbftMessage extends Message {
         }
     }
 
-    /** A client's bundle that waits at a backup: the primary may have missed it. */
-    record Forward(Bundle bundle) implements PbftMessage {
+    /**
+     * A client's bundle that waits at a backup: the primary may have missed it.
+     *
+     * @param index the first slot that the sender has not executed, so that the primary can tell that the bundle has
+     *     crossed its own decision on the way
+     */
+    record Forward(Bundle bundle, long index) implements PbftMessage {
         @Override
         public List<Bytes> payload() {
             return List.of(bundle.encoded());
@@ -495,6 +504,88 @@ public sealed interface PbftMessage extends Message {
         }
     }
 
+    /**
+     * The COMPLAINT message: its signers want the primary of a view replaced. It holds either the complaint of its sender,
+     * or those of f+1 members as the proof that the view ends. A complaint promises nothing, so its signer does not store
+     * it, and goes on voting.
+     *
+     * @param term the view
+     * @param complaints in ascending order of their signers
+     */
+    record Complaints(long term, List<Complaint> complaints) implements PbftMessage {
+
+        public Complaints {
+            complaints = List.copyOf(complaints);
+        }
+
+        /** One member's signature over the view, which proves itself to any holder of the member's public key. */
+        public record Complaint(int signer, Bytes signature) {
+            private static final int SIGNATURE_LENGTH = 64;
+            private static final Bytes DOMAIN = Bytes.utf8("concordat/pbft-complaint/1\n");
+
+            public static Complaint sign(Signer key, GroupContext context, long view, int signer) {
+                return new Complaint(signer, key.sign(signedBytes(context, view, signer)));
+            }
+
+            public static Bytes signedBytes(GroupContext context, long view, int signer) {
+                return new ByteWriter(80)
+                        .raw(DOMAIN)
+                        .raw(context.prefix())
+                        .u64(view)
+                        .u32(signer)
+                        .toBytes();
+            }
+
+            private ByteWriter encode(ByteWriter out) {
+                return out.u32(signer).raw(signature);
+            }
+
+            private static Complaint decode(ByteReader in) throws MalformedException {
+                return new Complaint(in.u32(), in.raw(SIGNATURE_LENGTH));
+            }
+        }
+
+        public static Complaints decode(long view, ByteReader body) throws MalformedException {
+            return new Complaints(view, body.list(4 + Complaint.SIGNATURE_LENGTH, Complaint::decode));
+        }
+
+        public List<Integer> signers() {
+            return complaints.stream().map(Complaint::signer).toList();
+        }
+
+        @Override
+        public Bytes body() {
+            return new ByteWriter(160).list(complaints, Complaint::encode).toBytes();
+        }
+
+        @Override
+        public String toString() {
+            return "COMPLAINT v" + term + " by " + signers();
+        }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
+
+    /**
+     * The primary names the digest of a proposal that may still be crossing a slow link, so that the backup can measure its
+     * date from now. It promises nothing, and so has no signature. Sent from engine revision 10 on.
+     */
+    record Announcement(long term, long index, Hash digest) implements PbftMessage {
+
+        @Override
+        public Bytes body() {
+            return digest.bytes();
+        }
+
+        @Override
+        public void accept(int sender, Visitor visitor) {
+            visitor.on(sender, this);
+        }
+    }
+
     void accept(int sender, Visitor visitor);
 
     /** Has no default methods, so that a new message does not compile until it is handled. */
@@ -520,6 +611,10 @@ public sealed interface PbftMessage extends Message {
         void on(int sender, Stable message);
 
         void on(int sender, Offer message);
+
+        void on(int sender, Complaints message);
+
+        void on(int sender, Announcement message);
 
         void on(int sender, Forward message);
 

@@ -9,7 +9,6 @@ import io.concordat.bytes.Hash;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.SlotWindow.Slot;
-import io.concordat.pbft.internal.NumberedForward;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -176,9 +175,7 @@ final class PendingRequests {
             }
         }
         for (Bundle bundle : unseen.values()) {
-            // Release 0.3 rejects a FORWARD that names a slot.
-            Forward forward = new Forward(bundle);
-            core.out.send(primary, core.config.complains() ? new NumberedForward(forward, executed + 1) : forward);
+            core.out.send(primary, new Forward(bundle, executed + 1));
         }
     }
 }

@@ -160,10 +160,8 @@ final class PrimaryMonitor {
         return "its primary, node " + primary + ", " + reason;
     }
 
-    /** Without complaints, a member that alone misses the beats would leave its view alone. */
-    private boolean staysSilentWhileIdle(@Nullable Observation before, Observation seen) {
-        return config.complains()
-                && before != null
+    private static boolean staysSilentWhileIdle(@Nullable Observation before, Observation seen) {
+        return before != null
                 && before.view() == seen.view()
                 && before.heardAt() == seen.heardAt()
                 && seen.awaited() == Awaited.NOTHING

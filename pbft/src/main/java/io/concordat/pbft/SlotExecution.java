@@ -149,7 +149,7 @@ final class SlotExecution {
         ready.addLast(new Ready(entry, Math.max(restartedBy, slot == null ? 0 : slot.durableAfter(certificate))));
         note(tail.index(), hash);
         core.time.agreed(batch.proposedNanos(), core.now());
-        core.decided.add(batch, core.now());
+        core.decided.add(batch);
         requests.decided(batch);
     }
 

@@ -5,11 +5,11 @@ import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.PreparedCertificate;
 import io.concordat.pbft.Certificates.Statement;
+import io.concordat.pbft.PbftMessage.Complaints;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.pbft.ViewChangeRules.Reproposal;
-import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.LogWrite.HardState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -115,7 +115,7 @@ final class ViewChanger {
     /** What this replica sends with each beat. One that has left its view keeps complaining about that view. */
     @Nullable
     Complaints complaints() {
-        if (!core.config.complains() || core.view.silent()) {
+        if (core.view.silent()) {
             return null;
         } else if (grievance != null) {
             return core.complain(core.view.number());
@@ -140,11 +140,6 @@ final class ViewChanger {
     }
 
     private void complain(String suspicion) {
-        if (!core.config.complains()) {
-            // Members of release 0.3 understand no COMPLAINT.
-            giveUp(suspicion);
-            return;
-        }
         Complaints complaint = core.complain(core.view.number());
         if (grievance == null) {
             core.out.send(complaint);
@@ -217,18 +212,14 @@ final class ViewChanger {
 
     /**
      * Follows a replica that waits alone for the next view. That costs some messages and no timeout. Each view serves
-     * for a while first, because that replica may be Byzantine. Without complaints every voter follows, since the
-     * primary may be the faulty one.
+     * for a while first, because that replica may be Byzantine.
      *
-     * <p>Where there are complaints, replicas leave together, so this happens only during a recovery from a state loss.
+     * <p>Replicas leave together, so this happens only during a recovery from a state loss.
      * The returning replica votes only in a later view, and those that wait between views do not answer it. Only the
      * primary follows then, because it takes the backups along, whereas a backup could be left alone itself.
      */
     private void follow() {
-        boolean follows = core.config.complains()
-                ? core.view.leads() && !returning.isEmpty()
-                : core.view.active() && !core.view.silent();
-        if (!follows || core.now() < followAgainAt) {
+        if (!core.view.leads() || returning.isEmpty() || core.now() < followAgainAt) {
             return;
         }
         // Replicas leave only for the view after one that has begun: PbftStateLossRecovery.firstView relies on it.
@@ -237,10 +228,8 @@ final class ViewChanger {
             int member = change.statement().signer();
             long age = followsAtAge.getOrDefault(member, 0L);
             if (change.statement().view() == next && core.now() - core.view.since() >= Math.min(age, longestReturn())) {
-                if (core.config.complains()) {
-                    // A state loss cannot be proved, and one that is pretended must not keep ending views.
-                    followsAtAge.put(member, 4 * Math.min(Math.max(age, core.config.returnNanos()), longestReturn()));
-                }
+                // A state loss cannot be proved, and one that is pretended must not keep ending views.
+                followsAtAge.put(member, 4 * Math.min(Math.max(age, core.config.returnNanos()), longestReturn()));
                 giveUp("node " + member + " waits alone for the next view");
                 return;
             }

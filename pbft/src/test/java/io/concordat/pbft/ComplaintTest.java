@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.GroupContext;
 import io.concordat.pbft.Certificates.Phase;
+import io.concordat.pbft.PbftMessage.Complaints;
+import io.concordat.pbft.PbftMessage.Complaints.Complaint;
 import io.concordat.pbft.TestGroup.Flight;
-import io.concordat.pbft.internal.Complaints;
-import io.concordat.pbft.internal.Complaints.Complaint;
 import io.concordat.protocol.Event;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -173,22 +173,5 @@ class ComplaintTest {
         group.deliver(new Flight(4, 3, complaints(0, 3, 4)));
         group.pass(100);
         assertThat(group.member(4).protocol.status().leader()).isEqualTo(3);
-    }
-
-    @Test
-    void P80_belowRevisionFourAMemberLeavesAsReleaseThreeDoes() {
-        TestGroup old = new TestGroup(4, 3);
-        old.lose(f -> f.isForward() || f.matches(Phase.VIEW_CHANGE));
-        old.member(4).step(new Event.BundlePending(TestMember.request(1)));
-        old.pass(3_000);
-        assertThat(old.all).extracting(TestMember::view).containsExactly(0L, 0L, 0L, 1L);
-        assertThat(old.member(4).protocol.servingLeader()).isZero();
-        assertThat(old.deliverForged(new Flight(4, 2, complaints(0, 3, 4)))).isFalse();
-
-        // The primary follows it, so that it votes again.
-        old.loseNothing();
-        old.pass(2_500);
-        assertThat(old.all).allMatch(member -> member.protocol.servingLeader() == 2);
-        assertThat(old.sent).allMatch(f -> f.message() instanceof PbftMessage);
     }
 }

@@ -6,7 +6,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.PbftMessage.Vote;
-import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Message.Relevance;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -70,7 +69,8 @@ class EnvelopeFilterTest {
             assertThat(relevance.matters(type.code(), 1, 0, Bytes.EMPTY)).isFalse();
             assertThat(relevance.matters(type.code(), 2, 0, Bytes.EMPTY)).isTrue();
         }
-        assertThat(relevance.matters(Complaints.KIND, 0, 0, Bytes.EMPTY)).isFalse();
+        assertThat(relevance.matters(PbftMessage.Type.COMPLAINT.code(), 0, 0, Bytes.EMPTY))
+                .isFalse();
         assertThat(relevance.matters(PbftMessage.Type.PRE_PREPARE.code(), 0, 2, Bytes.EMPTY))
                 .isFalse();
         assertThat(relevance.matters(PbftMessage.Type.PRE_PREPARE.code(), 1, 200, Bytes.EMPTY))

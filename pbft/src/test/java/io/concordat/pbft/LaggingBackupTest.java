@@ -2,7 +2,7 @@ package io.concordat.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.pbft.internal.Complaints;
+import io.concordat.pbft.PbftMessage.Complaints;
 import io.concordat.protocol.Event;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

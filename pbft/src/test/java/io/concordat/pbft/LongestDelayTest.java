@@ -6,7 +6,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.pbft.internal.Complaints;
+import io.concordat.pbft.PbftMessage.Complaints;
 import io.concordat.protocol.Event;
 import java.util.ArrayDeque;
 import java.util.Deque;

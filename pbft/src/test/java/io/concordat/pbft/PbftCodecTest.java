@@ -24,9 +24,11 @@ import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.PreparedCertificate;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftCodec.SignatureChecks;
+import io.concordat.pbft.PbftMessage.Announcement;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Body;
 import io.concordat.pbft.PbftMessage.Checkpoint;
+import io.concordat.pbft.PbftMessage.Complaints;
 import io.concordat.pbft.PbftMessage.Decided;
 import io.concordat.pbft.PbftMessage.Fetch;
 import io.concordat.pbft.PbftMessage.Forward;
@@ -71,10 +73,18 @@ class PbftCodecTest {
                 new Decided(TestSignatures.committed(2, 7, BATCH.digest(CONTEXT), FOUR), BATCH, true),
                 new Stable(stable),
                 new Offer(stable, new SnapshotId(64, 0, stable.chain(), stable.root(), A, 100, 1)),
-                new Forward(TestMember.request(5)),
+                new Forward(TestMember.request(5), 2),
                 new StateRequest(99),
                 new StateReply(1, 2, 99, null, List.of(change.statement())),
                 new StateReply(0, 70, 99, stable, List.of()));
+    }
+
+    @Test
+    void theKindsKeepTheirCodes() {
+        assertThat(List.of(
+                        new Forward(TestMember.request(5), 2), new Complaints(0, List.of()), new Announcement(0, 2, A)))
+                .extracting(PbftMessage::kind)
+                .containsExactly(11, 15, 16);
     }
 
     @ParameterizedTest

@@ -14,7 +14,6 @@ import io.concordat.pbft.PbftMessage.Fetch;
 import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.TestGroup.Flight;
-import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Event;
 import io.concordat.runtime.internal.PeerAccount;
 import java.util.List;
@@ -52,7 +51,7 @@ class PendingRequestsTest {
                 text -> Bytes.EMPTY);
         group.lose(f -> f.to() == 1
                 && f.isForward()
-                && NumberedForward.bundleOf(f.message()).clientKey().equals(victim));
+                && ((Forward) f.message()).bundle().clientKey().equals(victim));
         for (int request = 0; request <= 1_200; request++) {
             Bundle bundle = request < 1_200 ? large(request, 5_000) : ignored;
             group.all.subList(1, 4).forEach(backup -> backup.step(new Event.BundlePending(bundle)));
@@ -176,7 +175,7 @@ class PendingRequestsTest {
         group.request(1);
         group.settle();
         for (int i = 0; i < 100; i++) {
-            group.member(1).step(new Event.Received(4, new Forward(TestMember.request(1))));
+            group.member(1).step(new Event.Received(4, new Forward(TestMember.request(1), 2)));
             group.settle();
         }
         group.pass(50);
@@ -190,10 +189,10 @@ class PendingRequestsTest {
         int size = TestMember.request(0).encoded().length();
         int sent = (int) (3 * ForwardFilter.MAX_BYTES / size);
         for (int request = 0; request < sent; request++) {
-            group.member(1).step(new Event.Received(4, new Forward(TestMember.request(request))));
+            group.member(1).step(new Event.Received(4, new Forward(TestMember.request(request), 2)));
         }
         group.pass(100);
-        group.member(1).step(new Event.Received(3, new Forward(TestMember.request(sent))));
+        group.member(1).step(new Event.Received(3, new Forward(TestMember.request(sent), 2)));
         group.pass(100);
 
         assertThat(agreed() * size).isBetween(ForwardFilter.MAX_BYTES, ForwardFilter.MAX_BYTES + 3L * size);
@@ -208,7 +207,7 @@ class PendingRequestsTest {
     void F10_whatIsUnderAgreementIsNotProposedAgainWhenABackupForwardsIt() {
         group.settle();
         group.request(1);
-        group.member(1).step(new Event.Received(2, new Forward(TestMember.request(1))));
+        group.member(1).step(new Event.Received(2, new Forward(TestMember.request(1), 2)));
         group.member(1).step(new Event.Tick());
         group.settle();
         group.pass(100);
@@ -257,11 +256,11 @@ class PendingRequestsTest {
         long slot = group.member(1).executed();
         group.pass(1_000);
 
-        group.member(1).step(new Event.Received(2, new NumberedForward(new Forward(TestMember.request(1)), slot)));
+        group.member(1).step(new Event.Received(2, new Forward(TestMember.request(1), slot)));
         group.pass(100);
         assertThat(agreed()).isEqualTo(1);
 
-        group.member(1).step(new Event.Received(2, new NumberedForward(new Forward(TestMember.request(1)), slot + 1)));
+        group.member(1).step(new Event.Received(2, new Forward(TestMember.request(1), slot + 1)));
         group.pass(100);
         assertThat(agreed()).isEqualTo(2);
     }
@@ -269,7 +268,7 @@ class PendingRequestsTest {
     @Test
     void aBackupStoresNoForwards() {
         group.settle();
-        group.member(2).step(new Event.Received(4, new Forward(TestMember.request(1))));
+        group.member(2).step(new Event.Received(4, new Forward(TestMember.request(1), 2)));
 
         assertThat(group.member(2).forwards).isEmpty();
     }
@@ -301,7 +300,7 @@ class PendingRequestsTest {
     private List<Long> forwardedNumbers() {
         return group.sent.stream()
                 .filter(Flight::isForward)
-                .map(flight -> NumberedForward.bundleOf(flight.message()).firstNumber())
+                .map(flight -> ((Forward) flight.message()).bundle().firstNumber())
                 .toList();
     }
 

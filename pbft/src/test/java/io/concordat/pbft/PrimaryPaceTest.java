@@ -71,7 +71,7 @@ class PrimaryPaceTest {
         group.request(2);
         group.settle();
         assertThat(group.member(2).executed()).isEqualTo(3);
-        group.member(2).step(new Event.Received(3, new Forward(TestMember.request(3))));
+        group.member(2).step(new Event.Received(3, new Forward(TestMember.request(3), 2)));
         group.member(1).crash();
         group.member(3).step(new Event.BundlePending(TestMember.request(3)));
         group.member(4).step(new Event.BundlePending(TestMember.request(3)));

@@ -69,7 +69,7 @@ class ResourceBoundsTest {
         List<Batch> batches = group.member(1).applied;
         Bundle first = batches.get(1).bundles().get(0);
         DecidedBundles decided = new DecidedBundles();
-        batches.forEach(batch -> decided.add(batch, 0));
+        batches.forEach(decided::add);
 
         decided.trim(64 << 10);
         assertThat(decided.awaitsExecution(first)).isTrue();

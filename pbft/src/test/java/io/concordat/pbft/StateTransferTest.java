@@ -377,31 +377,6 @@ class StateTransferTest {
     }
 
     @Test
-    void theRequestOfAMemberThatLeftAloneIsOrderedInTheNextView() {
-        TestGroup group = new TestGroup(4, 3);
-        TestMember three = group.member(3);
-        group.lose(f -> f.isForward());
-        three.step(new Event.BundlePending(TestMember.request(1)));
-        group.pass(2_500);
-        assertThat(three.view()).isEqualTo(1);
-        group.loseNothing();
-        group.pass(5_000);
-        assertThat(group.executed()).containsOnly(2L);
-    }
-
-    @Test
-    void belowTheFourthRevisionAMemberDoesNotStayAloneBecauseThePrimaryIgnoresIt() {
-        TestGroup group = new TestGroup(4, 3);
-        group.lose(f -> f.isForward() || (f.from() == 3 && f.to() == 1));
-        group.member(3).step(new Event.BundlePending(TestMember.request(1)));
-        group.pass(2_500);
-        assertThat(group.member(3).view()).isEqualTo(1);
-        group.lose(f -> f.from() == 3 && f.to() == 1);
-        group.pass(5_000);
-        assertThat(group.member(3).protocol.status().leader()).isEqualTo(2);
-    }
-
-    @Test
     void P62_aViewWithoutItsMessageIsAStateLoss() {
         TestGroup group = new TestGroup(4);
         group.member(1).crash();

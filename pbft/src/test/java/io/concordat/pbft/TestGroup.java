@@ -15,7 +15,7 @@ import io.concordat.crypto.Verifier;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.PbftCodec.SignatureChecks;
-import io.concordat.pbft.internal.NumberedForward;
+import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.EpochTerms;
 import io.concordat.protocol.Event;
@@ -44,7 +44,7 @@ final class TestGroup {
     /** One message on its way. */
     record Flight(int from, int to, Message message) {
         boolean isForward() {
-            return NumberedForward.bundleOf(message) != null;
+            return message instanceof Forward;
         }
 
         boolean matches(Phase phase) {

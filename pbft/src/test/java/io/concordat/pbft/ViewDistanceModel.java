@@ -85,7 +85,8 @@ final class ViewDistanceModel {
         long furthest = self.active() ? firstView.applyAsLong(view) : view;
         for (int next = view + 1; next <= LAST_VIEW; next++) {
             boolean followsPrimary = next <= furthest;
-            // Below revision 4 a timeout is enough. One that has left complains about the view before, as signed
+            // In a log of an early release, a timeout was enough. One that has left complains about the view before, as
+            // signed
             // counts.
             boolean leavesAlone = timesOut && next == view + 1;
             if (leavesAlone || followsPrimary || signed(state, next) >= 1 || complained(state, next - 1)) {

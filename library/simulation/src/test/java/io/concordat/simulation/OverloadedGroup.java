@@ -13,7 +13,6 @@ import io.concordat.client.ClusterClient;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.pbft.PbftMessage.Forward;
-import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
@@ -210,13 +209,13 @@ final class OverloadedGroup {
 
                 @Override
                 public void step(long now, Event event, Effects out) {
-                    boolean forward = event instanceof Event.Received received
-                            && NumberedForward.bundleOf(received.message()) != null;
+                    boolean forward = event instanceof Event.Received received && received.message() instanceof Forward;
                     if (!forward || start.self() != ignoresForwards) {
                         correct.step(now, event, out);
                     }
                     if (start.self() == 4) {
-                        forwardsOfLastMember.forEach(bundle -> out.add(new Effect.Send(1, new Forward(bundle), 0)));
+                        forwardsOfLastMember.forEach(bundle -> out.add(new Effect.Send(
+                                1, new Forward(bundle, correct.status().lastIndex() + 1), 0)));
                         forwardsOfLastMember.clear();
                     }
                     for (Effect effect : out.list()) {

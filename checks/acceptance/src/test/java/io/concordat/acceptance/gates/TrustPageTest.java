@@ -14,9 +14,6 @@ import io.concordat.engine.internal.order.clocks.ClockMessage;
 import io.concordat.engine.internal.state.snapshot.SnapshotMessage;
 import io.concordat.net.wire.HelloWire;
 import io.concordat.pbft.PbftMessage;
-import io.concordat.pbft.internal.Announcement;
-import io.concordat.pbft.internal.Complaints;
-import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.transport.ProofFrames;
 import io.concordat.transport.ProofFrames.Question;
 import io.concordat.transport.Transport.PeerHello;
@@ -49,9 +46,6 @@ class TrustPageTest {
     void everyFieldThatIsSentIsExplained() throws IOException, ClassNotFoundException {
         List.of(
                         PbftMessage.class,
-                        Complaints.class,
-                        NumberedForward.class,
-                        Announcement.class,
                         ClockMessage.class,
                         SnapshotMessage.class,
                         EpochMessage.class,

@@ -14,11 +14,11 @@ import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage;
 import io.concordat.pbft.PbftMessage.Checkpoint;
+import io.concordat.pbft.PbftMessage.Complaints;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.UnguardedSigner;
-import io.concordat.pbft.internal.Complaints;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
@@ -67,7 +67,6 @@ final class AnyFieldAdversary extends Behaviour {
     /** The fields that this behaviour can change. */
     static SortedSet<String> fields() {
         SortedSet<String> all = new TreeSet<>(MessageFields.paths(PbftMessage.class));
-        all.addAll(MessageFields.paths(Complaints.class));
         all.addAll(MessageFields.paths(SnapshotMessage.class));
         all.addAll(MessageFields.paths(EpochMessage.class));
         all.addAll(MessageFields.paths(PeerHello.class));

@@ -4,6 +4,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.HostSetup;
+import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.UnguardedSigner;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -82,6 +83,11 @@ final class ByzantineReplica {
 
     long executed() {
         return status.get().commitIndex();
+    }
+
+    /** Names a slot after all decisions, so that the primary cannot drop it as a late copy. */
+    Forward forward(Bundle bundle) {
+        return new Forward(bundle, executed() + 1);
     }
 
     boolean chance(int percent) {

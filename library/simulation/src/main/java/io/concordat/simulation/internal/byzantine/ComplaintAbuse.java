@@ -1,8 +1,8 @@
 package io.concordat.simulation.internal.byzantine;
 
 import io.concordat.batch.GroupContext;
-import io.concordat.pbft.internal.Complaints;
-import io.concordat.pbft.internal.Complaints.Complaint;
+import io.concordat.pbft.PbftMessage.Complaints;
+import io.concordat.pbft.PbftMessage.Complaints.Complaint;
 import io.concordat.protocol.Event;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Sample;

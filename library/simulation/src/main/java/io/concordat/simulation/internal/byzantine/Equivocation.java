@@ -20,7 +20,6 @@ import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.PbftMessage.Vote;
-import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
@@ -58,15 +57,14 @@ final class Equivocation {
         @Override
         void send(Effect.Send send, ByzantineReplica replica) {
             Message message = send.message();
-            Bundle forwarded = NumberedForward.bundleOf(message);
             if (!replica.otherHalf(send.to()) || !replica.chance(PERCENT)) {
                 replica.pass(send);
             } else if (message instanceof PrePrepare m && !m.batch().bundles().isEmpty()) {
                 replica.replace(send, new PrePrepare(m.statement(), damaged(m.batch(), replica)));
             } else if (message instanceof Body m && !m.batch().bundles().isEmpty()) {
                 replica.replace(send, new Body(damaged(m.batch(), replica), m.digest()));
-            } else if (forwarded != null) {
-                replica.replace(send, new Forward(damaged(forwarded, replica)));
+            } else if (message instanceof Forward m) {
+                replica.replace(send, new Forward(damaged(m.bundle(), replica), m.index()));
             } else {
                 replica.pass(send);
             }
@@ -113,7 +111,7 @@ final class Equivocation {
                 session = Bundle.sessionId(key.publicKey(), nonce);
                 Bundle.Identity opener =
                         new Bundle.Identity(context.cluster(), context.group(), session, key.publicKey());
-                replica.sendAll(new Forward(Bundle.open(opener, nonce, TIME_TO_LIVE, key::sign)));
+                replica.sendAll(replica.forward(Bundle.open(opener, nonce, TIME_TO_LIVE, key::sign)));
                 return;
             }
             Bundle.Identity from = new Bundle.Identity(context.cluster(), context.group(), session, key.publicKey());
@@ -123,7 +121,7 @@ final class Equivocation {
             Bundle two =
                     Bundle.commands(from, numbered, List.of(client.commands().get()), 0, 0, key::sign);
             for (int to : replica.others()) {
-                replica.send(to, new Forward(replica.otherHalf(to) ? one : two));
+                replica.send(to, replica.forward(replica.otherHalf(to) ? one : two));
             }
         }
     }

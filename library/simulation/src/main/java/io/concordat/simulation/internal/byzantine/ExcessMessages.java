@@ -12,7 +12,6 @@ import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.Fetch;
-import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.StateRequest;
 import io.concordat.pbft.PbftMessage.ViewChange;
@@ -173,15 +172,15 @@ final class ExcessMessages {
         @Override
         void tick(ByzantineReplica replica) {
             if (!old.isEmpty() && replica.chance(PERCENT)) {
-                replica.sendAll(new Forward(old.any(replica)));
+                replica.sendAll(replica.forward(old.any(replica)));
             }
             long phase = ++ticks % PERIOD_TICKS;
             if (phase == 0 && !old.isEmpty()) {
                 burst = old.any(replica);
-                keepAlives.values().forEach(bundle -> replica.sendAll(new Forward(bundle)));
+                keepAlives.values().forEach(bundle -> replica.sendAll(replica.forward(bundle)));
             }
             if (phase < BURST_TICKS && burst != null) {
-                replica.sendAll(new Forward(burst));
+                replica.sendAll(replica.forward(burst));
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.byzantine;
 
-import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,8 @@ final class ForwardFlood extends Behaviour {
             boolean opens = sent++ % BUNDLES_PER_SESSION == 0;
             session = opens ? FloodBundles.of(replica) : session;
             if (session != null) {
-                replica.send(replica.primary(), new Forward(opens ? session.open() : session.commands(COMMANDS_EACH)));
+                replica.send(
+                        replica.primary(), replica.forward(opens ? session.open() : session.commands(COMMANDS_EACH)));
             }
         }
     }

@@ -2,8 +2,8 @@ package io.concordat.simulation.internal.byzantine;
 
 import io.concordat.batch.Bundle;
 import io.concordat.pbft.PbftMessage.Beat;
+import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.PrePrepare;
-import io.concordat.pbft.internal.NumberedForward;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
@@ -43,8 +43,7 @@ final class Omission {
         }
 
         private static boolean isCensoredForward(Message message) {
-            Bundle bundle = NumberedForward.bundleOf(message);
-            return bundle != null && censored(bundle);
+            return message instanceof Forward forward && censored(forward.bundle());
         }
 
         private static boolean censored(Bundle bundle) {

@@ -2,7 +2,7 @@ package io.concordat.simulation.internal.byzantine;
 
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
-import io.concordat.pbft.internal.NumberedForward;
+import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.protocol.Event;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
 import java.util.ArrayList;
@@ -16,9 +16,8 @@ final class OnlyForwards extends Behaviour {
 
     @Override
     Event receive(Event event, ByzantineReplica replica) {
-        Bundle forward = event instanceof Event.Received received ? NumberedForward.bundleOf(received.message()) : null;
-        if (forward != null) {
-            forwarded.add(forward.digest().bytes());
+        if (event instanceof Event.Received received && received.message() instanceof Forward forward) {
+            forwarded.add(forward.bundle().digest().bytes());
         }
         if (!(event instanceof Event.Proposed proposed)) {
             return event;

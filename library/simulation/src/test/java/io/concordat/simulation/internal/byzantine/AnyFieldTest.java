@@ -82,7 +82,7 @@ class AnyFieldTest {
         Bundle correct = Bundle.change(new Bundle.Identity(id, 0, id, key.publicKey()), change.encode(), key::sign);
         assertThat(BundleContents.of(correct).sealed(key, "count").encoded()).isEqualTo(correct.encoded());
 
-        Forward changed = (Forward) changed(new Forward(correct), "Forward.bundle.payload.proposal.next.epoch", 9L);
+        Forward changed = (Forward) changed(new Forward(correct, 2), "Forward.bundle.payload.proposal.next.epoch", 9L);
 
         assertThat(changed.bundle().isChange()).isTrue();
         assertThat(ByteReader.all(changed.bundle().payload(), Change::decode)
