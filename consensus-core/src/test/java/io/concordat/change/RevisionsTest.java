@@ -9,22 +9,14 @@ import org.junit.jupiter.api.Test;
 class RevisionsTest {
     @Test
     void aReleasedRuleKeepsItsRevision() {
-        assertThat(List.of(Revisions.COUNTER_WINDOWS, Revisions.BUCKET_PER_LIMIT, Revisions.SHARED_SIGNATURES))
+        assertThat(List.of(Revisions.COUNTER_WINDOWS, Revisions.BUCKET_PER_LIMIT))
                 .containsOnly(3);
-        assertThat(List.of(
-                        Revisions.RIGHTS,
-                        Revisions.LIMIT_WAIVERS,
-                        Revisions.SLEEP_WITH_QUORUM,
-                        Revisions.ETCD_USERS,
-                        Revisions.COMPLAINTS,
-                        Revisions.ENVOY_COSTS,
-                        Revisions.REPLACEABLE_BASE))
+        assertThat(List.of(Revisions.RIGHTS, Revisions.LIMIT_WAIVERS, Revisions.ETCD_USERS, Revisions.ENVOY_COSTS))
                 .containsOnly(4);
         assertThat(List.of(
                         Revisions.GROUP_TYPES,
                         Revisions.LEADER_PRIORITIES,
                         Revisions.ROTATION,
-                        Revisions.READ_REPLICAS,
                         Revisions.SEALED_ETCD_TOKENS,
                         Revisions.ETCD_KEY_HASH,
                         Revisions.REGULAR_RECORDS))
@@ -32,7 +24,6 @@ class RevisionsTest {
         assertThat(List.of(
                         Revisions.CHARTERS,
                         Revisions.STATE_OWNERS,
-                        Revisions.BACKUP_OMISSIONS,
                         Revisions.SMALL_ENTRY_CHARGE,
                         Revisions.IMPORT_SNAPSHOTS))
                 .containsOnly(6);

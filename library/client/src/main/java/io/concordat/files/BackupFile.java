@@ -28,7 +28,7 @@ import java.util.TreeMap;
  */
 public final class BackupFile implements Closeable {
     private static final String NAME = "concordat-backup ";
-    static final Bytes FIRST_TITLE = Bytes.utf8(NAME + "1\n");
+    private static final Bytes FIRST_TITLE = Bytes.utf8(NAME + "1\n");
     static final Bytes TITLE = Bytes.utf8(NAME + "2\n");
 
     private static final int BLOCK = 1 << 20;

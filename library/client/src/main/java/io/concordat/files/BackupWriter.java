@@ -3,7 +3,6 @@ package io.concordat.files;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.change.internal.Revisions;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,7 +14,6 @@ public final class BackupWriter implements Closeable {
 
     private final OutputFile out;
     private final MessageDigest digest = Hash.newDigest();
-    private boolean mayOmit;
 
     /** Throws {@link ConfigRefused} if {@code file} exists and is no backup. */
     public BackupWriter(Path file) throws IOException {
@@ -37,8 +35,7 @@ public final class BackupWriter implements Closeable {
 
     /** Called first. */
     public void head(BackupHead head) throws IOException {
-        mayOmit = head.configuration().revision() >= Revisions.BACKUP_OMISSIONS;
-        raw(mayOmit ? BackupFile.TITLE : BackupFile.FIRST_TITLE);
+        raw(BackupFile.TITLE);
         sized(head.encode());
     }
 
@@ -52,15 +49,9 @@ public final class BackupWriter implements Closeable {
         sized(content);
     }
 
-    /**
-     * Marks a group as removed, in place of its snapshot or of the chunks that are still missing. Returns false if the
-     * format of this backup has no such mark.
-     */
-    public boolean omitGroup() throws IOException {
-        if (mayOmit) {
-            sized(Bytes.EMPTY);
-        }
-        return mayOmit;
+    /** Marks a group as removed, in place of its snapshot or of the chunks that are still missing. */
+    public void omitGroup() throws IOException {
+        sized(Bytes.EMPTY);
     }
 
     /** See {@link OutputFile#beginAgain}. */

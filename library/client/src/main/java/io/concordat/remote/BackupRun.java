@@ -116,10 +116,7 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
                     failed.putAll(dropped);
                     throw e;
                 }
-                if (!out.omitGroup()) {
-                    throw e;
-                }
-
+                out.omitGroup();
             } finally {
                 ClientShutdown.closeAll(List.of(client));
             }

@@ -17,14 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The base of an epoch goes when newer snapshots exist, and members enter the epoch with one of those. */
 @Tag("slow")
 class RemovedBaseTest {
-    private static ScriptedChanges cluster(String protocol, boolean newestRevision) {
+    private static ScriptedChanges cluster(String protocol) {
         Map<String, String> often = Map.of("snapshot.every-commands", "5", "pbft.checkpoint-interval", "8");
         return new ScriptedChanges(
                 plan(protocol, protocol.equals("raft") ? 3 : 4, often),
-                cluster -> cluster.changes.groups() == 1
-                        && (newestRevision
-                                ? cluster.changes.revision() == Revisions.NEWEST
-                                : cluster.changes.revision() <= 3));
+                cluster -> cluster.changes.groups() == 1 && cluster.changes.revision() == Revisions.NEWEST);
     }
 
     private static SnapshotStore snapshots(SimulatedNode node) {
@@ -65,7 +62,7 @@ class RemovedBaseTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void aMemberThatWasAwayEntersWithALaterSnapshotAndRestartsFromIt(String protocol) {
-        ScriptedChanges script = cluster(protocol, true);
+        ScriptedChanges script = cluster(protocol);
         SimulatedNode away = script.cluster.node(2);
         awaitRemoval(script, away, changeWithout(script, away));
 
@@ -80,7 +77,7 @@ class RemovedBaseTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})
     void oneVoterIsEnoughForAWipedMemberToEnter(String protocol) {
-        ScriptedChanges script = cluster(protocol, true);
+        ScriptedChanges script = cluster(protocol);
         SimulatedNode wiped = script.cluster.node(2);
         awaitRemoval(script, wiped, changeWithout(script, wiped));
         wiped.disk.wipe();
@@ -96,7 +93,7 @@ class RemovedBaseTest {
 
     @Test
     void aLearnerJoinsAfterTheBaseHasGone() {
-        ScriptedChanges script = cluster("pbft", true);
+        ScriptedChanges script = cluster("pbft");
         int number = script.addLearner();
         script.until("its node exists", () -> script.cluster.nodes.size() == number);
         SimulatedNode learner = script.cluster.node(number);
@@ -106,21 +103,5 @@ class RemovedBaseTest {
 
         script.until("it runs in the last epoch", () -> learner.runsIn(3));
         script.heals();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"raft", "pbft"})
-    void theBaseStaysWhileAMemberOfAnEarlierReleaseMayNeedIt(String protocol) {
-        ScriptedChanges script = cluster(protocol, false);
-        long boundary = changeWithout(script, script.cluster.node(2));
-        SimulatedNode voter = script.cluster.node(1);
-
-        script.until("later snapshots have replaced each other", () -> {
-            script.pass(100);
-            return isPast(voter, boundary + 40);
-        });
-        script.pass(2_000);
-
-        assertThat(hasBase(voter, boundary)).isTrue();
     }
 }

@@ -1,8 +1,6 @@
 package io.concordat.engine.internal.change.epoch;
 
-import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark;
 import java.util.List;
@@ -14,9 +12,8 @@ import java.util.List;
  */
 public record EntrySnapshot(SnapshotMark mark, List<RecordOp.Put> proof) {
 
-    /** Whether all members can enter the newest epoch with a later snapshot, so that nobody needs its base for that. */
+    /** Whether a member can enter the newest epoch with a later snapshot, so that nobody needs its base for that. */
     public static boolean mayBeLater(EpochHistory history) {
-        Configuration configuration = history.configuration();
-        return history.epoch() > 0 && configuration != null && !OldEpochRules.needsBase(configuration.revision());
+        return history.epoch() > 0 && history.configuration() != null;
     }
 }

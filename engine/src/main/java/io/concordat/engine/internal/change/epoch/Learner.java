@@ -6,7 +6,6 @@ import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Hash;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.error.ErrorCode;
@@ -53,7 +52,6 @@ public final class Learner implements Protocol {
     private final LearnerSources sources;
     private final EntriesAhead ahead;
     private final LearnerReads reads;
-    private final boolean votersHelp;
     private final SnapshotOffers offers;
     private final SnapshotRequests snapshotRequests;
     private final int readBytes;
@@ -84,7 +82,6 @@ public final class Learner implements Protocol {
         this.proofs = proofs;
         this.proofContext = new ProofRules.ProofContext(context, start.members(), verifier, start.limits());
         this.out = new StepOutput(List.of(), start.nextIoSeq());
-        this.votersHelp = start.epoch().revision() >= Revisions.READ_REPLICAS;
         this.sources = new LearnerSources(roster);
         this.ahead = new EntriesAhead(roster.oneCorrect());
         this.reads = new LearnerReads(roster, () -> start.random().nextLong(), out);
@@ -131,7 +128,7 @@ public final class Learner implements Protocol {
             sources.connected(peer.node(), false);
         } else if (event instanceof Event.DiskSpace space) {
             diskFull = space.full();
-        } else if (event instanceof Event.ReadRequested read && member && votersHelp) {
+        } else if (event instanceof Event.ReadRequested read && member) {
             reads.requested(read.readId(), now);
         } else {
             out.refuse(event, ErrorCode.USAGE, "this node is not a voter");
@@ -219,7 +216,7 @@ public final class Learner implements Protocol {
                 sources.lags(sender, now);
             }
             sources.answered(sender, after, gained, answer.index() > tail.index(), now);
-            sources.compared(sender, votersHelp && entries.isEmpty() && answer.index() == tail.index());
+            sources.compared(sender, entries.isEmpty() && answer.index() == tail.index());
             sources.reported(sender, new LearnerSources.Report(answer.term(), answer.leader(), answer.index(), now));
         } else if (message instanceof EpochMessage.Offers offered) {
             sources.answered(sender, NO_INDEX, 0, false, now);

@@ -2,7 +2,6 @@ package io.concordat.engine.internal.order.idle;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Hash;
-import io.concordat.change.internal.Revisions;
 import io.concordat.config.Membership;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.engine.internal.context.NodeBuffers;
@@ -31,8 +30,6 @@ public final class Quiescence {
     private final Runnable wake;
     private final SharedHeartbeats heartbeats;
 
-    private final boolean needsAll;
-
     private List<Long> state = List.of();
     private @Nullable QuiescentGroup announced;
     private boolean ticksSkipped;
@@ -53,7 +50,6 @@ public final class Quiescence {
         this.loop = replica.loop;
         this.wake = () -> replica.post(() -> {});
         this.heartbeats = groups.heartbeats();
-        this.needsAll = epoch.setup().epoch().revision() < Revisions.SLEEP_WITH_QUORUM;
     }
 
     /** Before a step: gives the protocol the shared heartbeats that it has missed. Returns whether it has slept. */
@@ -130,7 +126,7 @@ public final class Quiescence {
             }
         }
         boolean quorum = voters - equal <= FaultModel.of(epoch.everyMember()).tolerated(voters);
-        if (!quorum || (oneDiffers && needsAll)) {
+        if (!quorum) {
             return AgreeingVoters.TOO_FEW;
         }
         return oneDiffers ? AgreeingVoters.QUORUM : AgreeingVoters.ALL;
@@ -141,7 +137,7 @@ public final class Quiescence {
      * it as their primary. Under Raft, those come first anyway.
      */
     private boolean doesWithout(int node) {
-        return epoch.everyMember() && !needsAll && heartbeats.doWithout(node);
+        return epoch.everyMember() && heartbeats.doWithout(node);
     }
 
     private long hash() {

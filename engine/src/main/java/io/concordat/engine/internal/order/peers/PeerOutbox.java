@@ -36,7 +36,7 @@ final class PeerOutbox {
     /**
      * The sender of messages: a replica, or the engine.
      *
-     * @param sharesSignatures whether all its receivers can check a shared signature
+     * @param sharesSignatures whether the messages of one step are signed together
      * @param active false once its unsent messages must be dropped
      */
     record Origin(@Nullable Signer signer, boolean sharesSignatures, BooleanSupplier active) {}

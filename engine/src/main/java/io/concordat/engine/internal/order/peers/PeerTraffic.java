@@ -69,13 +69,12 @@ public final class PeerTraffic implements PeerOutput {
         void take(int sender, long epoch, Message message, Runnable taken);
     }
 
-    /** The way in and out for the replica of one epoch. {@code sharesSignatures}: all its members can read them. */
+    /** The way in and out for the replica of one epoch. */
     public record Gate(
             GroupContext context,
             EnrolledKeys keys,
             Envelope.Opener opener,
             @Nullable Signer signer,
-            boolean sharesSignatures,
             MessageSink sink) {}
 
     public PeerTraffic(HostSetup setup, NodePeers members, NodeCrypto crypto, boolean changes, EpochHistory known) {
@@ -265,10 +264,7 @@ public final class PeerTraffic implements PeerOutput {
 
     /** As above, for the messages of one step, which share a signature if they can. On the loop. */
     public void send(Gate from, List<Effect.Send> sends) {
-        send(
-                new PeerOutbox.Origin(from.signer(), from.sharesSignatures(), () -> from.equals(gate)),
-                from.context(),
-                sends);
+        send(new PeerOutbox.Origin(from.signer(), true, () -> from.equals(gate)), from.context(), sends);
     }
 
     /** Sends a message of the engine. On the loop. */

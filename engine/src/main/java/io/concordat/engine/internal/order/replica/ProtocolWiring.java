@@ -9,7 +9,6 @@ import io.concordat.engine.internal.context.EnrolledKeys;
 import io.concordat.engine.internal.context.NodeCrypto;
 import io.concordat.engine.internal.context.ReplicaEpoch;
 import io.concordat.engine.internal.context.ReplicaStart;
-import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.order.peers.PeerTraffic;
 import io.concordat.protocol.EpochTerms;
@@ -102,7 +101,6 @@ final class ProtocolWiring {
                         setup.limits(),
                         protocol.relevance()),
                 setup.signing() ? crypto.counting(setup.signer()) : null,
-                OldEpochRules.sharesSignatures(setup.epoch().revision()),
                 receiver);
     }
 }

@@ -72,13 +72,13 @@ class PeerOutboxTest {
     }
 
     @Test
-    void membersThatCannotCheckASharedSignatureGetNone() {
-        PeerOutbox.Outgoing old = vote(new PeerOutbox.Origin(signer, false, () -> true), 2, 0);
+    void aMessageOfTheEngineIsSignedAlone() {
+        PeerOutbox.Outgoing ofEngine = vote(new PeerOutbox.Origin(signer, false, () -> true), 2, 0);
         outbox().send(List.of(vote(replica, 1, 0)));
-        outbox().send(List.of(old));
+        outbox().send(List.of(ofEngine));
         runIoThread();
 
-        assertThat(sent.get(1).header()).isEqualTo(signedAlone(old));
+        assertThat(sent.get(1).header()).isEqualTo(signedAlone(ofEngine));
     }
 
     @Test

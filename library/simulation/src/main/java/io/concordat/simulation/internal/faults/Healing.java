@@ -6,7 +6,6 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.LeaderOrder;
 import io.concordat.change.internal.LeaderPriorities;
-import io.concordat.change.internal.Revisions;
 import io.concordat.simulation.internal.clients.SimulatedClient;
 import io.concordat.simulation.internal.clients.SimulatedLeaderTasks;
 import io.concordat.simulation.internal.clients.SimulatedServiceClient;
@@ -95,9 +94,7 @@ public final class Healing {
                 "changes-arrive",
                 () -> clients.stream().allMatch(client -> client.listenedThrough() >= newest),
                 () -> "a listener has not got the changes up to " + newest + "; " + describe());
-        if (cluster.epochs.newest().revision() >= Revisions.READ_REPLICAS) {
-            nodes().stream().filter(node -> !node.votes()).forEach(this::readAt);
-        }
+        nodes().stream().filter(node -> !node.votes()).forEach(this::readAt);
     }
 
     /** The learner itself answers a linearizable read. */
