@@ -505,9 +505,9 @@ public sealed interface PbftMessage extends Message {
     }
 
     /**
-     * The COMPLAINT message: its signers want the primary of a view replaced. It holds either the complaint of its sender,
-     * or those of f+1 members as the proof that the view ends. A complaint promises nothing, so its signer does not store
-     * it, and goes on voting.
+     * The COMPLAINT message: its signers want the primary of a view replaced. It holds either the complaint of its
+     * sender, or those of f+1 members as the proof that the view ends. A complaint promises nothing, so its signer does
+     * not store it, and goes on voting.
      *
      * @param term the view
      * @param complaints in ascending order of their signers
@@ -570,8 +570,8 @@ public sealed interface PbftMessage extends Message {
     }
 
     /**
-     * The primary names the digest of a proposal that may still be crossing a slow link, so that the backup can measure its
-     * date from now. It promises nothing, and so has no signature. Sent from engine revision 10 on.
+     * The primary names the digest of a proposal that may still be crossing a slow link, so that the backup can measure
+     * its date from now. It promises nothing, and so has no signature. Sent from engine revision 10 on.
      */
     record Announcement(long term, long index, Hash digest) implements PbftMessage {
 
