@@ -56,7 +56,7 @@ final class LockDecider implements Decider {
             if (owner.impossible != null) {
                 Anomaly anomaly = owner.contradiction(owner.impossible);
                 proof.accept(anomaly);
-                return Optional.of(anomaly.verdict(anomaly.culprit(), name()));
+                return Optional.of(new Verdict.Invalid(anomaly.culprit(), anomaly.reason(), name()));
             }
         }
         holds.sort(Comparator.comparingInt(Hold::from));
@@ -101,7 +101,7 @@ final class LockDecider implements Decider {
                 : "Tokens must rise, but A got " + token(hold) + " after B had got " + token(before) + ".";
         Anomaly anomaly = Anomaly.of(reason, hold.acquire(), before.acquire());
         proof.accept(anomaly);
-        return anomaly.verdict(later(later(hold.acquire(), hold.release()), before.release()), name());
+        return new Verdict.Invalid(later(later(hold.acquire(), hold.release()), before.release()), anomaly.reason(), name());
     }
 
     /**

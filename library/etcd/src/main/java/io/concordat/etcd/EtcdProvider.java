@@ -1,5 +1,6 @@
 package io.concordat.etcd;
 
+import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import io.concordat.api.DumpReader;
 import io.concordat.api.ServiceFront;
 import io.concordat.api.ServiceProvider;
@@ -23,7 +24,7 @@ public final class EtcdProvider implements ServiceProvider {
 
     @Override
     public StateMachine create(Limits limits) {
-        return new EtcdStore();
+        return new EtcdStore(ThirdRevisionRules::orPresent);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.concordat.etcd;
 
+import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
 import io.concordat.api.Node;
@@ -67,7 +68,7 @@ public final class EtcdServer implements AutoCloseable {
         AppliedViews views = new AppliedViews();
         NodeBuilder builder = (directory == null ? Concordat.inMemory() : Concordat.node(directory))
                 .raft("etcd=127.0.0.1:0")
-                .host(GROUP, () -> new EtcdStore().publishTo(views::publish));
+                .host(GROUP, () -> new EtcdStore(ThirdRevisionRules::orPresent).publishTo(views::publish));
         NavigableMap<String, String> all = new TreeMap<>(settings);
         fitQuota(all, directory);
         for (Map.Entry<String, String> setting : all.entrySet()) {

@@ -1,5 +1,6 @@
 package io.concordat.etcd;
 
+import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -46,7 +47,7 @@ class SimulatedStoreTest {
         }
 
         StateMachine machine() {
-            return new EtcdStore().publishTo(view -> {
+            return new EtcdStore(ThirdRevisionRules::orPresent).publishTo(view -> {
                 clients.forEach(client -> client.offer(view));
                 if (random.nextInt(50) == 0) {
                     samples.add(view);

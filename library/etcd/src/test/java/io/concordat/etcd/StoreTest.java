@@ -1,5 +1,6 @@
 package io.concordat.etcd;
 
+import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -51,7 +52,7 @@ class StoreTest {
 
     @BeforeEach
     void open() {
-        store = new EtcdStore().publishTo(next -> view = next);
+        store = new EtcdStore(ThirdRevisionRules::orPresent).publishTo(next -> view = next);
         store.open(state);
         store.settled(index, now);
     }

@@ -1,5 +1,7 @@
 package io.concordat.services;
 
+import io.concordat.services.internal.legacy.OldLockRules;
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.api.DumpReader;
 import io.concordat.api.ServiceFront;
 import io.concordat.api.ServiceProvider;
@@ -180,7 +182,7 @@ public final class ServiceCatalog {
 
         @Override
         public StateMachine create(Limits limits) {
-            return new Locks(LockLimits.DEFAULTS.withNameBytes(limits.nameBytes()));
+            return new Locks(LockLimits.DEFAULTS.withNameBytes(limits.nameBytes()), OldLockRules::orPresent);
         }
     }
 
@@ -206,7 +208,7 @@ public final class ServiceCatalog {
                             .map(String::strip)
                             .filter(key -> !key.isEmpty())
                             .map(Bytes::fromHex)
-                            .collect(Collectors.toCollection(TreeSet::new)));
+                            .collect(Collectors.toCollection(TreeSet::new)), SecondRevisionLimiter::orPresent);
         }
     }
 }

@@ -112,8 +112,8 @@ public record Anomaly(
         return line.toString();
     }
 
-    /** The same as a verdict, which has room for one operation only. */
-    public Verdict verdict(Operation last, String engine) {
-        return new Verdict.Invalid(last, line(o -> SafeText.excerpt(o.describe())), engine);
+    /** In one line, for a verdict. */
+    public String reason() {
+        return line(o -> SafeText.excerpt(o.describe()));
     }
 }

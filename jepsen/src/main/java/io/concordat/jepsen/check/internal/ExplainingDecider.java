@@ -28,6 +28,6 @@ public interface ExplainingDecider extends Decider {
     /** Hands over an anomaly, and returns the verdict that blames its first operation. */
     default Verdict refute(Anomaly anomaly, Consumer<Anomaly> proof) {
         proof.accept(anomaly);
-        return anomaly.verdict(anomaly.culprit(), name());
+        return new Verdict.Invalid(anomaly.culprit(), anomaly.reason(), name());
     }
 }

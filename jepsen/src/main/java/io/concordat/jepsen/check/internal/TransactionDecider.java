@@ -57,7 +57,7 @@ public final class TransactionDecider implements ExplainingDecider {
             return Optional.of(order(graph, inferred.chains, level, budget, proof));
         }
         anomalies.forEach(proof);
-        return Optional.of(anomalies.get(0).verdict(anomalies.get(0).culprit(), name()));
+        return Optional.of(new Verdict.Invalid(anomalies.get(0).culprit(), anomalies.get(0).reason(), name()));
     }
 
     private static List<Anomaly> anomalies(Dependencies inferred, DependencyGraph graph, IsolationLevel level) {

@@ -1,5 +1,6 @@
 package io.concordat.services.limiter;
 
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -25,7 +26,7 @@ class ChangedLimitTest {
     private static final RateLimit SLOW = RateLimit.of(10, ofHours(1));
     private static final RateLimit FAST = RateLimit.of(10, ofSeconds(1));
 
-    private final TestMachine group = new TestMachine(new Limiters(100, Collections.emptySortedSet()));
+    private final TestMachine group = new TestMachine(new Limiters(100, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
     private final LimiterClient client = new LimiterClient(group.link());
 
     private long remaining(String name) {

@@ -1,5 +1,6 @@
 package io.concordat.services.limiter;
 
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Queries get the time of the last write, as in a group. */
 class IdleGroupTest {
-    private final TestMachine group = new TestMachine(new Limiters(64, Collections.emptySortedSet()));
+    private final TestMachine group = new TestMachine(new Limiters(64, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
     private final LimiterClient client = new LimiterClient(ServiceLink.of(
             command -> completedFuture(write(command)), query -> completedFuture(new Outcome.Reply(read(query)))));
     private long lastWrite;

@@ -1,5 +1,6 @@
 package io.concordat.services.limiter;
 
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
@@ -27,7 +28,7 @@ final class LimiterWorld {
 
     private static final long TIMEOUT = 3 * SECOND;
 
-    final TestMachine group = new TestMachine(new Limiters(100, Collections.emptySortedSet()));
+    final TestMachine group = new TestMachine(new Limiters(100, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
     final LimiterClient direct = new LimiterClient(group.link());
     final List<Call> calls = new ArrayList<>();
     long commands;

@@ -1,5 +1,6 @@
 package io.concordat.services.limiter;
 
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Command;
@@ -39,7 +40,7 @@ class LimitersTest {
     private Bytes client = Bytes.wrap(new byte[32]);
 
     private Limiters opened() {
-        Limiters machine = new Limiters(100, Collections.emptySortedSet());
+        Limiters machine = new Limiters(100, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent);
         machine.open(state);
         return machine;
     }
@@ -81,7 +82,7 @@ class LimitersTest {
     @Test
     void onlyNamedClientsMaySayWhichLimitsHold() {
         Bytes operator = client;
-        limiters = new Limiters(100, new TreeSet<>(List.of(operator)));
+        limiters = new Limiters(100, new TreeSet<>(List.of(operator)), SecondRevisionLimiter::orPresent);
         limiters.open(state);
         ask(new Store(Bytes.utf8("a*"), TEN_A_SECOND));
         client = Bytes.wrap(new byte[] {1});
@@ -180,7 +181,7 @@ class LimitersTest {
             Random random = new Random(seed);
             now = SECOND;
             revision = 2 + seed % 2;
-            limiters = new Limiters(100, Collections.emptySortedSet());
+            limiters = new Limiters(100, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent);
             limiters.open(new MerkleState());
             RateLimit limit =
                     new RateLimit(1 + random.nextInt(50), SECOND / (1 + random.nextInt(7)), 1 + random.nextInt(40));

@@ -1,5 +1,6 @@
 package io.concordat.services.limiter;
 
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
@@ -21,7 +22,7 @@ class SecondRevisionTest {
     /** Recorded with the limiter of release 0.2. */
     private static final String RELEASED = "f00d507ce97298889be7be91b37582fab31a63b8ef7bbedd303616fc2fec4f18";
 
-    private final TestMachine group = new TestMachine(new Limiters(100, Collections.emptySortedSet()));
+    private final TestMachine group = new TestMachine(new Limiters(100, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
     private final Random random = new Random(2);
     private Hash seen = Hash.ZERO;
 

@@ -1,5 +1,6 @@
 package io.concordat.services.lock;
 
+import io.concordat.services.internal.legacy.OldLockRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
@@ -28,7 +29,7 @@ class LocksTest {
     private static final long SECOND = 1_000_000_000L;
 
     private final MerkleState state = new MerkleState();
-    private Locks locks = new Locks(LockLimits.DEFAULTS);
+    private Locks locks = new Locks(LockLimits.DEFAULTS, OldLockRules::orPresent);
     private final List<String> events = new ArrayList<>();
     private long now = 100;
 
@@ -171,7 +172,7 @@ class LocksTest {
             last = fence;
             release(round % 2 == 0 ? ALICE : BOB, "x");
             if (round > 2) {
-                locks = new Locks(LockLimits.DEFAULTS);
+                locks = new Locks(LockLimits.DEFAULTS, OldLockRules::orPresent);
                 locks.open(state);
             }
         }
@@ -249,7 +250,7 @@ class LocksTest {
         acquire(CAROL, "x", LockNeed.EXCLUSIVE);
         acquire(BOB, "x", LockNeed.EXCLUSIVE);
         send(BOB, new LockCommand.Cancel(Bytes.utf8("x"), ticket));
-        locks = new Locks(LockLimits.DEFAULTS);
+        locks = new Locks(LockLimits.DEFAULTS, OldLockRules::orPresent);
         locks.open(state);
         release(ALICE, "x");
         assertThat(events).containsExactly("bob Granted");
@@ -257,7 +258,7 @@ class LocksTest {
 
     @Test
     void overABoundItIsBusyAndNothingGrows() {
-        locks = new Locks(new LockLimits(16, 16, 2, 1, 1, 2, 1 << 10));
+        locks = new Locks(new LockLimits(16, 16, 2, 1, 1, 2, 1 << 10), OldLockRules::orPresent);
         locks.open(new MerkleState());
         acquire(ALICE, "x", LockNeed.EXCLUSIVE);
         acquire(ALICE, "x", LockNeed.EXCLUSIVE);
@@ -270,14 +271,14 @@ class LocksTest {
 
     @Test
     void oneClientCannotTakeAllQueueEntries() {
-        locks = new Locks(new LockLimits(16, 16, 1_000, 1_000, 10, 100, 1 << 10));
+        locks = new Locks(new LockLimits(16, 16, 1_000, 1_000, 10, 100, 1 << 10), OldLockRules::orPresent);
         locks.open(state);
         acquire(ALICE, "x", LockNeed.EXCLUSIVE);
         for (int i = 0; i < 5; i++) {
             assertThat(send(BOB, acquire("x", "task-" + i))).isInstanceOf(LockReply.Queued.class);
         }
         refused(send(BOB, acquire("x", "task-5")), ErrorCode.QUEUE_SHARE);
-        locks = new Locks(new LockLimits(16, 16, 1_000, 1_000, 10, 100, 1 << 10));
+        locks = new Locks(new LockLimits(16, 16, 1_000, 1_000, 10, 100, 1 << 10), OldLockRules::orPresent);
         locks.open(state);
         refused(send(BOB, acquire("x", "task-5")), ErrorCode.QUEUE_SHARE);
         assertThat(acquire(CAROL, "x", LockNeed.EXCLUSIVE)).isInstanceOf(LockReply.Queued.class);
@@ -289,7 +290,7 @@ class LocksTest {
 
     @Test
     void longListsComeInPages() throws MalformedException {
-        locks = new Locks(new LockLimits(16, 16, 1_000, 10, 10, 2, 1 << 10));
+        locks = new Locks(new LockLimits(16, 16, 1_000, 10, 10, 2, 1 << 10), OldLockRules::orPresent);
         locks.open(state);
         for (int i = 100; i < 300; i++) {
             acquire(ALICE, "k" + i, LockNeed.EXCLUSIVE);
@@ -321,7 +322,7 @@ class LocksTest {
             send(ALICE, acquire("B", "waiter " + i));
         }
         CountedReads counted = new CountedReads(state, new AtomicLong());
-        locks = new Locks(LockLimits.DEFAULTS);
+        locks = new Locks(LockLimits.DEFAULTS, OldLockRules::orPresent);
         locks.open(counted);
         LockReply reply = send(ALICE, acquire("B", "x"));
         assertThat(counted.entries()).as("a few reads for each waiter").hasValueBetween(10_000, 200_000);

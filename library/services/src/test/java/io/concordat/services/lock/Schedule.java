@@ -1,5 +1,6 @@
 package io.concordat.services.lock;
 
+import io.concordat.services.internal.legacy.OldLockRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Command;
@@ -38,7 +39,7 @@ final class Schedule {
     /** By session: how often its deadline has moved. */
     private final int[] heard = new int[4];
 
-    private Locks machine = new Locks(LockLimits.DEFAULTS);
+    private Locks machine = new Locks(LockLimits.DEFAULTS, OldLockRules::orPresent);
     private long acquisitions;
     private int deadlocks;
     private int queued;
@@ -62,7 +63,7 @@ final class Schedule {
         for (int i = 0; i < STEPS; i++) {
             step();
             if (random.nextInt(32) == 0) {
-                machine = new Locks(LockLimits.DEFAULTS);
+                machine = new Locks(LockLimits.DEFAULTS, OldLockRules::orPresent);
                 machine.open(state);
             }
         }

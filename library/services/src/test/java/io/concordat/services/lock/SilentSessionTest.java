@@ -1,5 +1,6 @@
 package io.concordat.services.lock;
 
+import io.concordat.services.internal.legacy.OldLockRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
@@ -84,7 +85,7 @@ class SilentSessionTest {
     }
 
     private void reopen() {
-        locks = new Locks(LockLimits.DEFAULTS);
+        locks = new Locks(LockLimits.DEFAULTS, OldLockRules::orPresent);
         locks.open(state);
     }
 

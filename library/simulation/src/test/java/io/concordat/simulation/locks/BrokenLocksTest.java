@@ -1,5 +1,6 @@
 package io.concordat.simulation.locks;
 
+import io.concordat.services.internal.legacy.OldLockRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Command;
@@ -37,7 +38,7 @@ class BrokenLocksTest {
         int grants;
 
         FaultyLock() {
-            super(new Locks(LockLimits.DEFAULTS));
+            super(new Locks(LockLimits.DEFAULTS, OldLockRules::orPresent));
         }
 
         LockCommand.Acquire asked(LockCommand.Acquire acquire) {

@@ -1,5 +1,6 @@
 package io.concordat.simulation.locks;
 
+import io.concordat.services.internal.legacy.OldLockRules;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
@@ -36,7 +37,7 @@ final class ObservedLocks implements StateMachine {
     }
 
     ObservedLocks(List<String> violations, Tally tally) {
-        this(violations, tally, new Locks(LockLimits.DEFAULTS));
+        this(violations, tally, new Locks(LockLimits.DEFAULTS, OldLockRules::orPresent));
     }
 
     /** @param locks right ones, or ones with a mistake */

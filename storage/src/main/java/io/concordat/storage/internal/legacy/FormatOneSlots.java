@@ -1,5 +1,6 @@
 package io.concordat.storage.internal.legacy;
 
+import java.util.List;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.legacy.FormatOneLog;
 import io.concordat.engine.internal.log.disk.SlotFile;
@@ -20,9 +21,9 @@ public final class FormatOneSlots {
 
     private FormatOneSlots() {}
 
-    /** Replaces each old file atomically. After a crash, the next call converts the rest. */
-    public static void migrate(Path folder) throws IOException {
-        for (Path file : Volume.list(folder)) {
+    /** Replaces each old file atomically. After a crash, the next call converts the rest. The caller syncs their folder. */
+    public static void migrate(List<Path> files) throws IOException {
+        for (Path file : files) {
             if (!file.toString().endsWith(PARTIAL) && isOld(file)) {
                 try (PartialFile next = PartialFile.of(file)) {
                     next.write(out -> out.write(converted(file)), Access.USUAL);
@@ -30,7 +31,6 @@ public final class FormatOneSlots {
                 }
             }
         }
-        DurableFiles.sync(folder);
     }
 
     public static boolean isOld(Path file) throws IOException {

@@ -1,5 +1,6 @@
 package io.concordat.etcd.internal.state;
 
+import java.util.function.IntFunction;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
@@ -49,6 +50,7 @@ public final class EtcdStore implements StateMachine {
     private static final int FAST_BYTES = 16 << 10;
 
     private Consumer<StoreView> readers = view -> {};
+    private final IntFunction<StoreRules> rulesOfRevision;
     private Rules rules = FIRST_RULES;
     private @Nullable Opened opened;
 
@@ -63,6 +65,10 @@ public final class EtcdStore implements StateMachine {
         long bytes() {
             return keyspace.bytes() + leases.bytes() + uploads.bytes();
         }
+    }
+
+    public EtcdStore(IntFunction<StoreRules> rulesOfRevision) {
+        this.rulesOfRevision = rulesOfRevision;
     }
 
     /** {@code listener} gets each final state, on the applying thread. Call it before {@link #open}. */
@@ -101,7 +107,7 @@ public final class EtcdStore implements StateMachine {
         StoreReply.Builder reply = StoreReply.newBuilder();
         boolean adds = false;
         try {
-            StoreRules logged = ThirdRevisionRules.orPresent(command.revision());
+            StoreRules logged = rulesOfRevision.apply(command.revision());
             StoreCommand request = logged.decode(StoreCommand.parser(), command.bytes());
             Accounts accounts = store().accounts.current();
 

@@ -1,5 +1,6 @@
 package io.concordat.etcd.internal.calls;
 
+import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,7 +56,7 @@ class StoreLinkTest {
         link.availability.update(new GroupStatus(leader == SELF ? "leader" : "follower", 1, leader, 0, 0), 0);
         assertThat(link.write(StoreCommand.newBuilder())).isCompleted();
 
-        EtcdStore store = new EtcdStore().publishTo(views::publish);
+        EtcdStore store = new EtcdStore(ThirdRevisionRules::orPresent).publishTo(views::publish);
         store.open(new MerkleState());
         store.settled(applied, 0);
         timers.forEach(Runnable::run);
@@ -66,7 +67,7 @@ class StoreLinkTest {
     void aWatchAtAMemberWhoseStateDiffersEndsAsCompacted() {
         StoreLink link = link();
         link.availability.markCaughtUp();
-        EtcdStore store = new EtcdStore().publishTo(views::publish);
+        EtcdStore store = new EtcdStore(ThirdRevisionRules::orPresent).publishTo(views::publish);
         store.open(new MerkleState());
         store.settled(1, 0);
         List<String> sent = new ArrayList<>();

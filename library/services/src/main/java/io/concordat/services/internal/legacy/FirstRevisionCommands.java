@@ -24,10 +24,6 @@ public record FirstRevisionCommands(LockTable table, LockScheduler scheduler, Lo
     private static final int ACQUIRE = 1;
     private static final int RELEASE = 2;
 
-    public static boolean applyTo(Command command) {
-        return command.revision() == 1;
-    }
-
     public LockReply execute(Command context) throws MalformedException {
         LockCommand command = LockMessages.decode(padded(context.bytes()), limits);
         if (command instanceof LockCommand.Acquire c) {

@@ -10,17 +10,9 @@ import java.util.List;
 
 /** The buckets of engine revision 2. A name has only one, and it is stored without a head. */
 public final class SecondRevisionBuckets implements BucketRules {
-    static final BucketRules RULES = new SecondRevisionBuckets();
+    public static final BucketRules RULES = new SecondRevisionBuckets();
 
     private SecondRevisionBuckets() {}
-
-    public static boolean govern(Bucket bucket) {
-        return bucket.rules() instanceof SecondRevisionBuckets;
-    }
-
-    public static Usage read(ByteReader in) throws MalformedException {
-        return new Usage(Bucket.decode(in).following(RULES), List.of(), 0);
-    }
 
     @Override
     public long graceNanos(long flowBackNanos) {

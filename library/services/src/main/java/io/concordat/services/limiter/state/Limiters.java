@@ -1,5 +1,6 @@
 package io.concordat.services.limiter.state;
 
+import java.util.function.Function;
 import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
@@ -43,6 +44,7 @@ public final class Limiters implements StateMachine {
     private final int nameBytes;
     /** The clients that may say which limits hold; empty: all. */
     private final SortedSet<Bytes> setters;
+    private final Function<Command, LimiterRules> rulesOf;
 
     private long allowedCount;
     private long refusedCount;
@@ -50,7 +52,8 @@ public final class Limiters implements StateMachine {
     private @Nullable LimitTable limits;
     private @Nullable UsageTable usages;
 
-    public Limiters(int nameBytes, SortedSet<Bytes> setters) {
+    public Limiters(int nameBytes, SortedSet<Bytes> setters, Function<Command, LimiterRules> rulesOf) {
+        this.rulesOf = rulesOf;
         this.nameBytes = nameBytes;
         this.setters = setters;
     }
@@ -72,7 +75,7 @@ public final class Limiters implements StateMachine {
 
     @Override
     public Bytes apply(Command command) {
-        LimiterRules rules = SecondRevisionLimiter.orPresent(command);
+        LimiterRules rules = rulesOf.apply(command);
         return rules.isHits(command.bytes())
                 ? hits(command, rules)
                 : answer(command.bytes(), command.clusterNanos(), command, rules)

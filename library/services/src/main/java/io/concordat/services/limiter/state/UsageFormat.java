@@ -1,5 +1,6 @@
 package io.concordat.services.limiter.state;
 
+import java.util.List;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
@@ -19,7 +20,7 @@ public final class UsageFormat {
     static Bytes encode(Usage usage) {
         ByteWriter out = new ByteWriter(96);
         Bucket stored = usage.stored();
-        if (stored != null && SecondRevisionBuckets.govern(stored)) {
+        if (stored != null && stored.rules() instanceof SecondRevisionBuckets) {
             stored.encode(out);
         } else if (usage.buckets().anyMatch(bucket -> bucket.debt() > 0)) {
             out.u8(WITH_DEBTS).optional(stored, UsageFormat::writeWithDebt);
@@ -41,7 +42,7 @@ public final class UsageFormat {
             case FORMAT -> Entry.decode(value, in -> read(in, Bucket::decode));
             case WITH_DEBTS ->
                 Entry.decode(value, in -> read(in, one -> Bucket.decode(one).owing(one.u64())));
-            default -> Entry.decode(value, SecondRevisionBuckets::read);
+            default -> Entry.decode(value, in -> new Usage(Bucket.decode(in).following(SecondRevisionBuckets.RULES), List.of(), 0));
         };
     }
 

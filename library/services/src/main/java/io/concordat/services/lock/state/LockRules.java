@@ -1,5 +1,9 @@
 package io.concordat.services.lock.state;
 
+import io.concordat.services.lock.LockMessages.LockLimits;
+import io.concordat.services.lock.LockMessages.LockReply;
+import io.concordat.bytes.MalformedException;
+import io.concordat.services.lock.LockMessages;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
 import io.concordat.bytes.Bytes;
@@ -7,6 +11,10 @@ import io.concordat.bytes.Bytes;
 /** The steps of a lock's command that depend on the engine revision, as the newest revision takes them. */
 public interface LockRules {
     LockRules PRESENT = new LockRules() {};
+
+    default LockReply execute(Command command, LockTable table, LockScheduler scheduler, LockLimits limits) throws MalformedException {
+        return scheduler.execute(LockMessages.decode(command.bytes(), limits), command);
+    }
 
     /**
      * The deadline on which the owner of a hold may count. A hold also ends with its session, which may be shorter than

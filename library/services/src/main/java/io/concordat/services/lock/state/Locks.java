@@ -1,5 +1,6 @@
 package io.concordat.services.lock.state;
 
+import java.util.function.Function;
 import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
@@ -37,10 +38,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Locks implements StateMachine {
     private final LockLimits limits;
+    private final Function<Expiry, LockRules> rules;
     private @Nullable LockTable table;
     private @Nullable LockScheduler scheduler;
 
-    public Locks(LockLimits limits) {
+    /** @param rules those under which an entry of the log was written */
+    public Locks(LockLimits limits, Function<Expiry, LockRules> rules) {
+        this.rules = rules;
         this.limits = limits;
     }
 
@@ -65,10 +69,9 @@ public final class Locks implements StateMachine {
     public Bytes apply(Command command) {
         LockReply reply;
         try {
-            table().follow(OldLockRules.orPresent(command));
-            reply = FirstRevisionCommands.applyTo(command)
-                    ? new FirstRevisionCommands(table(), scheduler(), limits).execute(command)
-                    : scheduler().execute(LockMessages.decode(command.bytes(), limits), command);
+            LockRules logged = rules.apply(command);
+            table().follow(logged);
+            reply = logged.execute(command, table(), scheduler(), limits);
         } catch (MalformedException e) {
             reply = new LockReply.Refused(command.clusterNanos(), ErrorCode.MALFORMED);
         }
@@ -132,7 +135,7 @@ public final class Locks implements StateMachine {
 
     @Override
     public void expire(Expiry due) {
-        table().follow(OldLockRules.orPresent(due));
+        table().follow(rules.apply(due));
         scheduler().expire(due);
     }
 
@@ -143,7 +146,7 @@ public final class Locks implements StateMachine {
 
     @Override
     public void sessionEnded(Bytes session, Expiry at) {
-        table().follow(OldLockRules.orPresent(at));
+        table().follow(rules.apply(at));
         scheduler().sessionEnded(session, at);
     }
 
@@ -177,6 +180,7 @@ public final class Locks implements StateMachine {
 
         private final LockTable table;
         private final LockLimits limits;
+    private final Function<Expiry, LockRules> rules;
         private final long now;
         private int left;
 
