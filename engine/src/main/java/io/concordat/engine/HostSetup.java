@@ -1,6 +1,7 @@
 package io.concordat.engine;
 
 import io.concordat.api.StateMachine;
+import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
@@ -8,7 +9,10 @@ import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier;
+import io.concordat.engine.internal.execution.EpochRules;
+import io.concordat.engine.internal.execution.ExecutionTerms;
 import io.concordat.engine.internal.execution.usage.NodeUsage;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.runtime.HostRuntime;
@@ -46,6 +50,15 @@ public record HostSetup(
     /** Whether a piece of a snapshot, or an answer with old entries, is in transit from or to {@code node}. */
     public boolean bulkInTransit(int node) {
         return transport.inTransit(node, Lane.BULK);
+    }
+
+    /** The one place where a running node chooses the rules of its engine revision. */
+    public EpochRules rules() {
+        return new OldEpochRules(epoch.revision());
+    }
+
+    public ExecutionTerms terms(GroupContext group) {
+        return new ExecutionTerms(group, limits, epoch, rules());
     }
 
     public Settings settings() {

@@ -19,6 +19,7 @@ import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.QuotaRules;
 import io.concordat.engine.internal.legacy.FlatQuota;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.state.TreeState;
@@ -159,7 +160,7 @@ class StoredExecutionTest {
     @CsvSource({"3, true", "4, false", "5, false", "6, false", "7, false", "8, false", "9, false"})
     void aCommandWithLatinOneTextKeepsTheVerdictOfItsRevision(int revision, boolean executed) {
         EpochStart rules = EpochStart.PLAIN.withRevision(revision);
-        GroupMachine machine = GroupMachine.empty(CONTEXT, LIMITS, rules, Orders::new);
+        GroupMachine machine = GroupMachine.empty(OldEpochRules.terms(CONTEXT, LIMITS, rules), Orders::new);
         Bytes key = Bytes.wrap(new byte[32]);
         Bytes nonce = Bundle.nonce(0, 1);
         Bundle.Identity client = new Bundle.Identity(CONTEXT.cluster(), 0, Bundle.sessionId(key, nonce), key);
@@ -187,7 +188,8 @@ class StoredExecutionTest {
     private static GroupMachine open(MerkleState state, EpochStart settings, List<String> services)
             throws MalformedException {
         ServiceCatalog catalog = ServiceCatalog.onClassPath();
-        return new GroupMachine(CONTEXT, LIMITS, settings, () -> catalog.mount(services, LIMITS), state);
+        return new GroupMachine(
+                OldEpochRules.terms(CONTEXT, LIMITS, settings), () -> catalog.mount(services, LIMITS), state);
     }
 
     private static GroupMachine restored(GroupMachine machine) throws MalformedException {

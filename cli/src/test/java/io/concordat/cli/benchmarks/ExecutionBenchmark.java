@@ -8,6 +8,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.services.ServiceCatalog.CounterProvider;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,8 @@ public class ExecutionBenchmark {
 
     private final Work work = new Work();
     private final GroupMachine machine = GroupMachine.empty(
-            Work.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, () -> new CounterProvider().create(Limits.DEFAULTS));
+            OldEpochRules.terms(Work.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN),
+            () -> new CounterProvider().create(Limits.DEFAULTS));
     private final List<LogEntry> ahead = new ArrayList<>();
     private LogEntry last = LogChain.genesis(Work.CONTEXT, Work.GENESIS);
     private long number = 1;

@@ -101,7 +101,8 @@ final class LockDecider implements Decider {
                 : "Tokens must rise, but A got " + token(hold) + " after B had got " + token(before) + ".";
         Anomaly anomaly = Anomaly.of(reason, hold.acquire(), before.acquire());
         proof.accept(anomaly);
-        return new Verdict.Invalid(later(later(hold.acquire(), hold.release()), before.release()), anomaly.reason(), name());
+        return new Verdict.Invalid(
+                later(later(hold.acquire(), hold.release()), before.release()), anomaly.reason(), name());
     }
 
     /**

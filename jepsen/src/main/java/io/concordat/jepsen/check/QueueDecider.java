@@ -58,10 +58,11 @@ final class QueueDecider implements ExplainingDecider {
         }
         return match(removals, elements)
                 .or(() -> overtaken(removals, elements, unanswered))
-                .map(anomaly -> {
+                .<Verdict>map(anomaly -> {
                     proof.accept(anomaly);
-                    return anomaly.verdict(
+                    return new Verdict.Invalid(
                             Collections.max(anomaly.operations(), Comparator.comparingInt(Operation::returned)),
+                            anomaly.reason(),
                             name());
                 })
                 .or(() -> new QueueOrder(elements, removals, unanswered)

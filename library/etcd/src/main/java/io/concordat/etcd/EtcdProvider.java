@@ -1,6 +1,5 @@
 package io.concordat.etcd;
 
-import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import io.concordat.api.DumpReader;
 import io.concordat.api.ServiceFront;
 import io.concordat.api.ServiceProvider;
@@ -13,6 +12,7 @@ import io.concordat.etcd.internal.RunningEndpoint;
 import io.concordat.etcd.internal.calls.AppliedViews;
 import io.concordat.etcd.internal.snapshot.SnapshotReader;
 import io.concordat.etcd.internal.state.EtcdStore;
+import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import java.util.Optional;
 
 /** The service {@code etcd}. A node whose group mounts it serves etcd's clients on its base port + 3. */

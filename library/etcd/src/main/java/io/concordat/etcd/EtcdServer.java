@@ -1,6 +1,5 @@
 package io.concordat.etcd;
 
-import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
 import io.concordat.api.Node;
@@ -15,6 +14,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.etcd.internal.RunningEndpoint;
 import io.concordat.etcd.internal.calls.AppliedViews;
 import io.concordat.etcd.internal.state.EtcdStore;
+import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import io.concordat.runtime.internal.Logs;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

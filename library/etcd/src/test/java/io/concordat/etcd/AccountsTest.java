@@ -1,6 +1,5 @@
 package io.concordat.etcd;
 
-import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +26,7 @@ import io.concordat.etcd.internal.state.EtcdStore;
 import io.concordat.etcd.internal.state.MemberSeal;
 import io.concordat.etcd.internal.state.StoreBuilder;
 import io.concordat.etcd.internal.state.StoreView;
+import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.Store.StoreReply;
 import io.concordat.etcd.internal.wire.StoredAccounts.AccountChange;

@@ -1,6 +1,5 @@
 package io.concordat.etcd;
 
-import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -12,6 +11,7 @@ import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.EtcdStore;
 import io.concordat.etcd.internal.state.Requests;
 import io.concordat.etcd.internal.state.StoreView;
+import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import io.concordat.etcd.internal.wire.Kv.RangeRequest;
 import io.concordat.etcd.internal.wire.Lease.LeaseGrantRequest;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;

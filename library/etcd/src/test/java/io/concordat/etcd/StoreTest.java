@@ -1,6 +1,5 @@
 package io.concordat.etcd;
 
-import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -13,6 +12,7 @@ import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdStore;
 import io.concordat.etcd.internal.state.StoreView;
+import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import io.concordat.etcd.internal.wire.Kv.RangeRequest;
 import io.concordat.etcd.internal.wire.Store.Part;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;

@@ -1,7 +1,5 @@
 package io.concordat.services;
 
-import io.concordat.services.internal.legacy.OldLockRules;
-import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.api.DumpReader;
 import io.concordat.api.ServiceFront;
 import io.concordat.api.ServiceProvider;
@@ -11,6 +9,8 @@ import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.internal.Providers;
 import io.concordat.services.counter.state.Counters;
+import io.concordat.services.internal.legacy.OldLockRules;
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.services.limiter.state.Limiters;
 import io.concordat.services.lock.LockMessages.LockLimits;
 import io.concordat.services.lock.state.Locks;
@@ -208,7 +208,8 @@ public final class ServiceCatalog {
                             .map(String::strip)
                             .filter(key -> !key.isEmpty())
                             .map(Bytes::fromHex)
-                            .collect(Collectors.toCollection(TreeSet::new)), SecondRevisionLimiter::orPresent);
+                            .collect(Collectors.toCollection(TreeSet::new)),
+                    SecondRevisionLimiter::orPresent);
         }
     }
 }

@@ -1,15 +1,14 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.batch.Batch;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.legacy.OldCommandMarks;
 import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.engine.internal.state.MerkleState;
+import org.jspecify.annotations.Nullable;
 
 /** The steps of execution that depend on the engine revision of the epoch, as the newest revision takes them. */
 public interface EpochRules {
-    EpochRules PRESENT = new EpochRules() {};
-
     /** Before each batch. Not when the group is opened: the base of an epoch must be equal whoever writes it. */
     default void prepare(MerkleState state) {
         state.becomeTree();
@@ -37,8 +36,29 @@ public interface EpochRules {
         CommandMark.append(command, out);
     }
 
-    /** Replies outlast an epoch, so an earlier revision may have made the {@code mark}. */
     default boolean isMarkOf(Bytes mark, Bytes command) {
-        return CommandMark.isMarkOf(mark, command) || OldCommandMarks.isMarkOf(mark, command);
+        return CommandMark.isMarkOf(mark, command);
     }
+
+    /** The rules for {@code batch}. {@code facts}: the group's own entry as the batch before has stored it. */
+    SessionRules sessions(Batch batch, @Nullable Bytes facts);
+
+    QuotaRules quota();
+
+    /** A large state gets a snapshot after one command for so many of its entries. With 1, an import never gets one. */
+    default int entriesPerCommand() {
+        return 2;
+    }
+
+    /** Whether a start compares the replayed results with the confirmed ones, so that changed code is detected. */
+    boolean checksReplays();
+
+    /** Whether an exception is undone in the machine's store, instead of stopping the replica. */
+    boolean undoesStores();
+
+    /** Whether a thread that a command seems to wait for gets that command's writes when it freezes a keyed store. */
+    boolean helpersFreezeUnfinishedWrites();
+
+    /** Whether a map that is about to give a wrong result fails the call, instead of warning. */
+    boolean refusesMisuse();
 }

@@ -6,7 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.GroupLimits;
-import io.concordat.engine.internal.legacy.FlatQuota;
+import io.concordat.engine.internal.legacy.FlatUses;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
 import io.concordat.memory.internal.GroupUse;
@@ -33,14 +33,14 @@ final class StateQuota {
      * @param mayFill the client keys that only the limit {@code ofGroup} binds
      */
     record Bounds(StateLimit ofGroup, StateLimit ofClient, Predicate<Bytes> mayFill, QuotaRules rules) {
-        static Bounds of(EpochStart epoch, int group) {
+        static Bounds of(EpochStart epoch, int group, QuotaRules rules) {
             GroupLimits limits = epoch.limitsOf(group);
             String setting = epoch.stateBytes().containsKey(group) ? GroupLimits.BY_GROUP : GroupLimits.STATE;
             return new Bounds(
                     new StateLimit(setting, limits.state()),
                     new StateLimit(GroupLimits.PER_CLIENT, limits.perClient()),
                     client -> epoch.mayFill(group, client),
-                    FlatQuota.orPresent(epoch.revision()));
+                    rules);
         }
 
         long total() {
@@ -60,7 +60,7 @@ final class StateQuota {
         this.bounds = bounds;
         this.prefix = bounds.rules().usePrefix();
         this.used = stored(state, prefix);
-        Bytes flat = FlatQuota.RULES.usePrefix();
+        Bytes flat = FlatUses.PREFIX;
         this.unconverted = prefix.equals(flat) ? new TreeMap<>() : stored(state, flat);
     }
 
@@ -77,8 +77,8 @@ final class StateQuota {
     /** Before each batch, as {@link EpochRules#prepare}: converts the use that an earlier revision has stored. */
     void prepare() {
         if (!unconverted.isEmpty()) {
-            FlatQuota.converted(unconverted, state, MachineOpener.SCOPE).forEach(this::add);
-            unconverted.keySet().forEach(client -> state.remove(Bytes.concat(FlatQuota.RULES.usePrefix(), client)));
+            FlatUses.converted(unconverted, state, MachineOpener.SCOPE).forEach(this::add);
+            unconverted.keySet().forEach(client -> state.remove(Bytes.concat(FlatUses.PREFIX, client)));
             unconverted.clear();
         }
     }

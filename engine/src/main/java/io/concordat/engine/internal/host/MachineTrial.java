@@ -247,8 +247,7 @@ final class MachineTrial {
     }
 
     private void begin(GroupDefinition group, MachineSource machines) {
-        GroupMachine opened =
-                GroupMachine.empty(ReplicaStart.context(setup, group.id()), setup.limits(), setup.epoch(), machines);
+        GroupMachine opened = GroupMachine.empty(setup.terms(ReplicaStart.context(setup, group.id())), machines);
         // A single object would keep the effect in its fields, and only at the members that were asked.
         if (!machines.isOneObject()) {
             opened.tryFloor(next.floorOf(group), null);
@@ -272,8 +271,8 @@ final class MachineTrial {
             // A machine that was passed as one object must not be opened while it runs.
             long unused = frozen.ownFingerprint(FingerprintRule.PRESENT);
         } else {
-            GroupMachine opened = GroupMachine.continuing(
-                    frozen, ReplicaStart.context(setup, group.id()), setup.limits(), setup.epoch(), machines);
+            GroupMachine opened =
+                    GroupMachine.continuing(frozen, setup.terms(ReplicaStart.context(setup, group.id())), machines);
             if (changed && !machines.isOneObject()) {
                 String running = MachineSource.version(
                         group.name(),

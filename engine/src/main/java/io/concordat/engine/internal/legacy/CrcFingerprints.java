@@ -7,7 +7,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
 /** Fingerprints before engine revision 5. They miss a difference between values that end with their own CRC32C. */
-enum CrcFingerprints implements FingerprintRule {
+public enum CrcFingerprints implements FingerprintRule {
     RULE;
 
     /** Unmixed, swapped values could cancel out in the sum. */

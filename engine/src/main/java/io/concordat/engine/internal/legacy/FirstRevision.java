@@ -14,13 +14,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Members are upgraded with logs of different lengths, so the log itself shows where revision 1 ends: before the
  * first batch with a bundle that its clients could not write.
  */
-public final class FirstRevision implements SessionRules {
+final class FirstRevision implements SessionRules {
     private static final SessionRules RULES = new FirstRevision();
 
     private FirstRevision() {}
 
-    /** The rules for {@code batch}. {@code facts}: the group's own entry as the batch before has stored it. */
-    public static SessionRules orPresent(Batch batch, @Nullable Bytes facts) {
+    static SessionRules orPresent(Batch batch, @Nullable Bytes facts) {
         return appliesTo(batch, facts != null && FirstRevisionEntries.areOldFacts(facts)) ? RULES : PRESENT;
     }
 

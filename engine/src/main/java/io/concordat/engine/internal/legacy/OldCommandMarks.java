@@ -7,11 +7,11 @@ import io.concordat.engine.internal.execution.CommandMark;
 import java.util.zip.CRC32C;
 
 /** The {@link CommandMark}s of earlier engine revisions. */
-public final class OldCommandMarks {
+final class OldCommandMarks {
     private OldCommandMarks() {}
 
     /** Whether any earlier revision gives {@code command} this {@code mark}. */
-    public static boolean isMarkOf(Bytes mark, Bytes command) {
+    static boolean isMarkOf(Bytes mark, Bytes command) {
         return isChecksumOf(mark, command) || isHashOf(mark, command);
     }
 

@@ -18,6 +18,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +40,8 @@ class CallerNameTest {
 
     private Optional<String> seen(Configuration configuration) {
         List<Optional<String>> names = new ArrayList<>();
-        GroupMachine group =
-                GroupMachine.empty(CONTEXT, Limits.DEFAULTS, EpochStart.of(configuration), () -> new StateMachine() {
+        GroupMachine group = GroupMachine.empty(
+                OldEpochRules.terms(CONTEXT, Limits.DEFAULTS, EpochStart.of(configuration)), () -> new StateMachine() {
                     @Override
                     public Bytes apply(Command command) {
                         names.add(command.clientName());

@@ -24,6 +24,7 @@ import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.change.epoch.TestEpochs;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.LogWrite.LogTail;
 import java.util.List;
@@ -46,7 +47,8 @@ class ChangeExecutionTest {
 
     private void group(int id) {
         context = new GroupContext(TestEpochs.CLUSTER, id, 0);
-        machine = GroupMachine.empty(context, Limits.DEFAULTS, EpochStart.PLAIN, () -> new Versioned("1"));
+        machine = GroupMachine.empty(
+                OldEpochRules.terms(context, Limits.DEFAULTS, EpochStart.PLAIN), () -> new Versioned("1"));
         machine.judgeChangesBy(new ChangeJudge(origin.forGroup(id, 0), TestEpochs.VERIFIER));
         machine.apply(LogChain.genesis(context, first.membership()));
     }
@@ -143,7 +145,11 @@ class ChangeExecutionTest {
         group(0);
         execute(1, decision(next, 1, 2));
         MerkleState copy = new MerkleState(machine.freeze().view());
-        assertThat(new GroupMachine(context, Limits.DEFAULTS, EpochStart.PLAIN, () -> new Versioned("1"), copy).end())
+        assertThat(new GroupMachine(
+                                OldEpochRules.terms(context, Limits.DEFAULTS, EpochStart.PLAIN),
+                                () -> new Versioned("1"),
+                                copy)
+                        .end())
                 .isEqualTo(machine.end());
     }
 
@@ -154,9 +160,7 @@ class ChangeExecutionTest {
         execute(1, decision(next, 1, 2));
         GroupMachine continued = GroupMachine.continuing(
                 machine.freeze(),
-                new GroupContext(TestEpochs.CLUSTER, 0, 1),
-                Limits.DEFAULTS,
-                EpochStart.PLAIN,
+                OldEpochRules.terms(new GroupContext(TestEpochs.CLUSTER, 0, 1), Limits.DEFAULTS, EpochStart.PLAIN),
                 new MachineSource(() -> new Versioned(version)));
         assertThat(continued.end()).isNull();
         assertThat(continued.query(Bytes.EMPTY).toUtf8()).isEqualTo(opened);

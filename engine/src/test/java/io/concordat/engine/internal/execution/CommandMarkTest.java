@@ -8,6 +8,7 @@ import io.concordat.config.Limits;
 import io.concordat.engine.internal.context.ExecutedRuns;
 import io.concordat.engine.internal.context.RecentEntries;
 import io.concordat.engine.internal.execution.BundleResult.Origin;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import org.junit.jupiter.api.Test;
 
 /** How a retry is told from another command under the same number. */
@@ -97,7 +98,9 @@ class CommandMarkTest {
     private void enter(int revision) {
         EpochStart settings = EpochStart.PLAIN.withRevision(revision);
         machine = GroupMachine.continuing(
-                machine.freeze(), TestGroup.CONTEXT, Limits.DEFAULTS, settings, new MachineSource(Journal::new));
+                machine.freeze(),
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, settings),
+                new MachineSource(Journal::new));
     }
 
     private String run(Bundle bundle) {

@@ -18,6 +18,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,8 +36,8 @@ class DateTest {
 
     private final TestClient client = TestGroup.client("ann");
     private final List<String> seen = new ArrayList<>();
-    private final GroupMachine machine =
-            GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, Calendar::new);
+    private final GroupMachine machine = GroupMachine.empty(
+            OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), Calendar::new);
     private LogEntry last = LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS);
     private long nanos;
     private long commands;
@@ -182,7 +183,8 @@ class DateTest {
             }
         };
         EpochStart settings = EpochStart.PLAIN.withRevision(revision);
-        GroupMachine group = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, settings, () -> overdue);
+        GroupMachine group =
+                GroupMachine.empty(OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, settings), () -> overdue);
         LogEntry first = LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS);
         LogEntry elected = LogChain.append(first.hash(), 1, Batch.of(2, 0, 0, List.of()), TestGroup.CONTEXT);
         group.apply(first);

@@ -17,6 +17,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.log.disk.InMemoryFolder;
 import io.concordat.engine.internal.state.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.state.snapshot.Manifest;
@@ -97,13 +98,14 @@ class DurableMachineTest {
     }
 
     private void startEmpty(int node) throws IOException {
-        group = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, process(node));
+        group = GroupMachine.empty(
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), process(node));
     }
 
     private void restart(Manifest from) throws IOException {
         MachineSource source = process(1);
         group = LoadedSnapshot.load(snapshots, from)
-                .restore(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, source);
+                .restore(OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), source);
     }
 
     private String run(Bundle bundle) {

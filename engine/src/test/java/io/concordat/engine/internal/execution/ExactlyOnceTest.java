@@ -9,6 +9,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -253,7 +254,13 @@ class ExactlyOnceTest {
         Session session = new Session(
                 TestGroup.client("a").session(), TestGroup.client("a").key(), 5, 0);
         MerkleState state = new MerkleState();
-        new Sessions(state, Limits.DEFAULTS, new StateQuota(state, StateQuota.Bounds.of(EpochStart.PLAIN, 0)))
+        new Sessions(
+                        state,
+                        Limits.DEFAULTS,
+                        new StateQuota(
+                                state,
+                                StateQuota.Bounds.of(
+                                        EpochStart.PLAIN, 0, new OldEpochRules(EpochStart.PLAIN.revision()).quota())))
                 .open(session, 10);
         assertThat(session.next).isEqualTo(1);
         assertThat(session.deadline).isEqualTo(15);

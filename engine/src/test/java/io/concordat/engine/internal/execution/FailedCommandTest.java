@@ -15,6 +15,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.runtime.Invariant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,8 @@ class FailedCommandTest {
     private final GroupMachine replica = replica();
 
     private static GroupMachine replica() {
-        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, Names::new);
+        GroupMachine machine = GroupMachine.empty(
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), Names::new);
         machine.apply(GENESIS);
         return machine;
     }
@@ -155,7 +157,8 @@ class FailedCommandTest {
         Undoing undoing = new Undoing();
         Settings small = Settings.of(Map.of("limits.state-bytes", "1MiB"));
         GroupMachine machine = GroupMachine.empty(
-                TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN.withSettings(small), () -> undoing);
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN.withSettings(small)),
+                () -> undoing);
         machine.apply(GENESIS);
 
         Applied applied = machine.apply(log.entry(1, client.open(TTL), client.commands(1, "a", "throw", "large", "b")));
@@ -257,7 +260,8 @@ class FailedCommandTest {
     }
 
     private static GroupMachine timers() {
-        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, Timers::new);
+        GroupMachine machine = GroupMachine.empty(
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), Timers::new);
         machine.apply(GENESIS);
         return machine;
     }

@@ -17,6 +17,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -145,7 +146,7 @@ class FaultyMachineTest {
 
     private void start() {
         MachineSource source = new MachineSource(this::supply, calls, false);
-        replica = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, source);
+        replica = GroupMachine.empty(OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), source);
         replica.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         batch(client.open(TTL));
     }
@@ -157,7 +158,8 @@ class FaultyMachineTest {
             return true;
         });
         MachineSource source = new MachineSource(this::supply, calls, newRules);
-        return new GroupMachine(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, source, copy);
+        return new GroupMachine(
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), source, copy);
     }
 
     private Applied batch(Bundle... bundles) {

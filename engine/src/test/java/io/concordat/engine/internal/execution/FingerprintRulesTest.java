@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,8 @@ class FingerprintRulesTest {
     private static GroupMachine enter(int revision, FrozenGroup state) {
         EpochStart settings = EpochStart.PLAIN.withRevision(revision);
         return GroupMachine.continuing(
-                state, TestGroup.CONTEXT, Limits.DEFAULTS, settings, new MachineSource(Journal::new));
+                state,
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, settings),
+                new MachineSource(Journal::new));
     }
 }

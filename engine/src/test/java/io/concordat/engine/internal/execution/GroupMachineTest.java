@@ -17,6 +17,7 @@ import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
 import io.concordat.engine.internal.execution.Sessions.SessionEvents;
 import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.Invariant;
@@ -79,7 +80,8 @@ class GroupMachineTest {
         long second = 1_000_000_000;
         EpochStart newest = EpochStart.PLAIN.withRevision(Revisions.NEWEST);
         Journal journal = new Journal();
-        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, newest, () -> journal);
+        GroupMachine machine =
+                GroupMachine.empty(OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, newest), () -> journal);
         assertThat(machine.batchDue(machine.nextDeadline())).isEqualTo(Long.MAX_VALUE);
         Map.of(3L, 3L, 20L, 5L, 800L, 100L).forEach((timer, due) -> {
             journal.deadlines.clear();
@@ -223,9 +225,7 @@ class GroupMachineTest {
                 EpochStart.PLAIN.withRevision(revision).withSettings(Settings.of(Map.of("limits.state-bytes", "1MiB")));
         GroupMachine machine = GroupMachine.continuing(
                 entries.machine.freeze(),
-                TestGroup.CONTEXT,
-                Limits.DEFAULTS,
-                settings,
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, settings),
                 new MachineSource(Journal::new));
         for (int i = 0; i < 6_000; i++) {
             TestClient client = new TestClient(TestGroup.CONTEXT, "a", machine.appliedIndex());
@@ -346,7 +346,8 @@ class GroupMachineTest {
 
     @Test
     void aMachineWithAStructureOfItsOwnStopsWhenItFailsBecauseItCannotBeRolledBack() {
-        GroupMachine own = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, OwnStructure::new);
+        GroupMachine own = GroupMachine.empty(
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), OwnStructure::new);
         TestGroup script = new TestGroup();
         own.apply(io.concordat.batch.LogEntry.LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         assertThatThrownBy(() -> own.apply(script.entry(0, a.open(TTL), a.commands(1, "fine", "boom", "never"))))
@@ -415,7 +416,8 @@ class GroupMachineTest {
     @Test
     void aStructureOfTheMachinesOwnIsPartOfTheRootAndOfARestore() throws Exception {
         TestGroup script = new TestGroup();
-        GroupMachine one = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, OwnStructure::new);
+        GroupMachine one = GroupMachine.empty(
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), OwnStructure::new);
         one.apply(io.concordat.batch.LogEntry.LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         one.apply(script.entry(0, a.open(TTL), a.commands(1, "x", "yy")));
         FrozenGroup frozen = one.freeze();
@@ -428,8 +430,8 @@ class GroupMachineTest {
         });
         java.io.ByteArrayOutputStream stream = new java.io.ByteArrayOutputStream();
         frozen.own().writeTo(stream);
-        GroupMachine two =
-                new GroupMachine(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, OwnStructure::new, copy);
+        GroupMachine two = new GroupMachine(
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), OwnStructure::new, copy);
         two.restoreOwn(new java.io.ByteArrayInputStream(stream.toByteArray()));
         var next = script.entry(1, a.commands(2, "yy", "z"));
         assertThat(two.apply(next)).isEqualTo(one.apply(next));

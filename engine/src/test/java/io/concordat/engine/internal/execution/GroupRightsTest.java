@@ -22,6 +22,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -90,7 +91,8 @@ class GroupRightsTest {
                 .next()
                 .withRights(shop.key(), List.of(rights))
                 .charterOf(owner);
-        group = GroupMachine.empty(CONTEXT, Limits.DEFAULTS, EpochStart.of(configuration), () -> machine);
+        group = GroupMachine.empty(
+                OldEpochRules.terms(CONTEXT, Limits.DEFAULTS, EpochStart.of(configuration)), () -> machine);
         group.apply(LogChain.append(Hash.ZERO, 0, Batch.configuration(1, 0, 0, configuration.membership()), CONTEXT));
         batch(shop.open(1_000), free.open(1_000));
     }

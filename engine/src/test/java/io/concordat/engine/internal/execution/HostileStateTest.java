@@ -8,6 +8,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,8 +69,8 @@ class HostileStateTest {
             MerkleState state = new MerkleState();
             bad.forEach(state::put);
             try {
-                GroupMachine machine =
-                        new GroupMachine(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, Journal::new, state);
+                GroupMachine machine = new GroupMachine(
+                        OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), Journal::new, state);
                 if (machine.appliedIndex() == next.index() - 1) {
                     machine.apply(next);
                 }

@@ -24,6 +24,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
 import java.io.IOError;
 import java.io.IOException;
@@ -135,9 +136,7 @@ class KeyedStoreMachineTest {
                 .withSettings(Settings.of(Map.of("limits.state-bytes", "64KiB")));
         StoreCheckpoints checkpoints = new StoreCheckpoints(TestGroup.CONTEXT.cluster(), 3, 1);
         group = GroupMachine.empty(
-                TestGroup.CONTEXT,
-                Limits.DEFAULTS,
-                settings,
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, settings),
                 new MachineSource(Appender::new, new MachineCalls("test"), false, checkpoints));
         group.apply(last);
         apply(client.open(1_000_000_000L));

@@ -20,6 +20,7 @@ import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,9 @@ class LaterFloorTest {
         for (String version : versions) {
             GroupContext context = new GroupContext(Bytes.wrap(new byte[16]), 1, present.epoch());
             GroupMachine group = new GroupMachine(
-                    context, Limits.DEFAULTS, EpochStart.of(present), () -> new Noting(version, calls), state);
+                    OldEpochRules.terms(context, Limits.DEFAULTS, EpochStart.of(present)),
+                    () -> new Noting(version, calls),
+                    state);
             Batch beginning = Batch.configuration(group.appliedIndex() + 1, 0, 0, present.membership());
             group.apply(LogChain.append(Hash.ZERO, 0, beginning, context));
             present = present.next();

@@ -8,6 +8,7 @@ import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
 import io.concordat.engine.internal.state.store.StoreState;
 import io.concordat.runtime.internal.MachineOnDisk;
@@ -31,7 +32,8 @@ final class MovingGroup {
     private long commands;
 
     MovingGroup(Supplier<StateMachine> first) {
-        machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, settings(), source(first, false));
+        machine = GroupMachine.empty(
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, settings()), source(first, false));
         machine.apply(last);
         apply(List.of(client.open(60_000_000_000L)));
     }
@@ -62,7 +64,8 @@ final class MovingGroup {
     }
 
     private void reopen(MachineSource source) {
-        machine = GroupMachine.continuing(machine.freeze(), TestGroup.CONTEXT, Limits.DEFAULTS, settings(), source);
+        machine = GroupMachine.continuing(
+                machine.freeze(), OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, settings()), source);
     }
 
     /** Executes one batch. */

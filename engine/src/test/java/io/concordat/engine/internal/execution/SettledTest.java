@@ -10,6 +10,7 @@ import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,8 @@ class SettledTest {
 
     @Test
     void aMachineSettlesWhenItIsOpenedAndAfterEachBatch() {
-        GroupMachine machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN, Keys::new);
+        GroupMachine machine = GroupMachine.empty(
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), Keys::new);
         machine.publishChangesTo(null, 0);
         machine.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         machine.apply(log.entry(1, client.open(1_000_000), client.commands(1, "a", "fails", "b")));

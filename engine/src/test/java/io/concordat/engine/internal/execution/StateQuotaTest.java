@@ -13,6 +13,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,8 @@ class StateQuotaTest {
 
     private final TestGroup log = new TestGroup();
     private final GroupMachine machine = GroupMachine.empty(
-            TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN.withSettings(SMALL), FailedCommandTest.Names::new);
+            OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN.withSettings(SMALL)),
+            FailedCommandTest.Names::new);
     private final TestClient greedy = TestGroup.client("greedy");
     private final TestClient other = TestGroup.client("other");
 
@@ -63,8 +65,8 @@ class StateQuotaTest {
     @Test
     void X2_aRefusedCommandThatChangesKeyedStateAloneOpensNoNewMachine() {
         AtomicInteger made = new AtomicInteger();
-        GroupMachine plain =
-                GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN.withSettings(SMALL), () -> {
+        GroupMachine plain = GroupMachine.empty(
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN.withSettings(SMALL)), () -> {
                     made.incrementAndGet();
                     return new Plain();
                 });
@@ -80,9 +82,10 @@ class StateQuotaTest {
     @CsvSource({"3,absent", "4,there"})
     void aMachineCanWaiveTheLimitsForOneCommandFromTheFourthRevisionOn(int revision, String expected) {
         GroupMachine plain = GroupMachine.empty(
-                TestGroup.CONTEXT,
-                Limits.DEFAULTS,
-                EpochStart.PLAIN.withRevision(revision).withSettings(SMALL),
+                OldEpochRules.terms(
+                        TestGroup.CONTEXT,
+                        Limits.DEFAULTS,
+                        EpochStart.PLAIN.withRevision(revision).withSettings(SMALL)),
                 Plain::new);
         plain.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         plain.apply(log.entry(1, greedy.open(1_000_000), greedy.commands(1, "waived", "next")));

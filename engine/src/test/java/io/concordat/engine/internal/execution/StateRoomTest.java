@@ -19,6 +19,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.GroupLimits;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.memory.internal.GroupUse;
 import java.util.HashMap;
 import java.util.List;
@@ -81,14 +82,17 @@ class StateRoomTest {
     }
 
     private void start(Configuration first) {
-        machine = GroupMachine.empty(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.of(first), machines);
+        machine = GroupMachine.empty(
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.of(first)), machines);
         machine.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
         machine.apply(log.entry(1, program.open(1_000_000), guest.open(1_000_000)));
     }
 
     private GroupMachine continued(Configuration next) {
         return GroupMachine.continuing(
-                machine.freeze(), TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.of(next), machines);
+                machine.freeze(),
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.of(next)),
+                machines);
     }
 
     /** With its scope, the key has 6 bytes. */

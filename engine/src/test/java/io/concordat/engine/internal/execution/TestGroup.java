@@ -15,6 +15,7 @@ import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
 import io.concordat.engine.internal.execution.BundleResult.CommandResult;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 import java.util.List;
 
@@ -31,7 +32,7 @@ final class TestGroup {
 
     TestGroup(Limits limits) {
         this.limits = limits;
-        machine = GroupMachine.empty(CONTEXT, limits, EpochStart.PLAIN, () -> journal);
+        machine = GroupMachine.empty(OldEpochRules.terms(CONTEXT, limits, EpochStart.PLAIN), () -> journal);
         machine.apply(last);
     }
 
@@ -80,6 +81,6 @@ final class TestGroup {
             copy.put(key, value);
             return true;
         });
-        return new GroupMachine(CONTEXT, limits, EpochStart.PLAIN, () -> into, copy);
+        return new GroupMachine(OldEpochRules.terms(CONTEXT, limits, EpochStart.PLAIN), () -> into, copy);
     }
 }

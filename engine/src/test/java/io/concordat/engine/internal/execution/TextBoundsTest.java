@@ -24,6 +24,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -73,8 +74,8 @@ class TextBoundsTest {
                 List.of(new GroupDefinition(0, "main", List.of(), List.of("1"), 0)),
                 Settings.NONE,
                 revision);
-        GroupMachine group =
-                GroupMachine.empty(CONTEXT, Limits.DEFAULTS, EpochStart.of(configuration), () -> new Counting(range));
+        GroupMachine group = GroupMachine.empty(
+                OldEpochRules.terms(CONTEXT, Limits.DEFAULTS, EpochStart.of(configuration)), () -> new Counting(range));
         group.apply(LogChain.append(Hash.ZERO, 0, Batch.configuration(1, 0, 0, configuration.membership()), CONTEXT));
         Batch batch = Batch.of(2, 0, 0, List.of(client.open(1_000), client.commands(1, "x")));
         return TestGroup.describe(group.apply(LogChain.append(Hash.ZERO, 0, batch, CONTEXT))

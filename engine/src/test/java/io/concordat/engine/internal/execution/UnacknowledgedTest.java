@@ -12,6 +12,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,9 @@ class UnacknowledgedTest {
 
     private void restore() throws Exception {
         machine = new GroupMachine(
-                TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN.withSettings(SMALL), Verbose::new, state);
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN.withSettings(SMALL)),
+                Verbose::new,
+                state);
     }
 
     private String run(Bundle bundle) {

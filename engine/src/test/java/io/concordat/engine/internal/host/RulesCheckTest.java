@@ -18,6 +18,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.RecordLog.LogSetup;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
@@ -58,7 +59,8 @@ class RulesCheckTest {
         RecordLog.format(disk, MAIN, ContractNode.GENESIS, 1);
         OpenedLog first = open(disk);
         LogEntry genesis = first.log().read(1, 1, 1 << 20).get(0);
-        GroupMachine state = GroupMachine.empty(MAIN, Limits.DEFAULTS, EpochStart.PLAIN, Idle::new);
+        GroupMachine state =
+                GroupMachine.empty(OldEpochRules.terms(MAIN, Limits.DEFAULTS, EpochStart.PLAIN), Idle::new);
         state.apply(genesis);
         state.apply(after(genesis, Duration.ZERO, ContractNode.open(CLIENT)));
         assertThat(state.sessions()).isOne();

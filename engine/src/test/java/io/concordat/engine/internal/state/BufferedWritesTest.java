@@ -7,7 +7,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.legacy.BucketState;
-import io.concordat.engine.internal.legacy.OldEpochRules;
+import io.concordat.engine.internal.legacy.CrcFingerprints;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -40,7 +40,7 @@ class BufferedWritesTest {
     private static String history(MerkleState state, int freezesOneIn) {
         Random random = new Random(5);
         Random reads = new Random(freezesOneIn);
-        state.follow(OldEpochRules.THIRD.fingerprints());
+        state.follow(CrcFingerprints.RULE);
         FrozenState expected = BucketState.EMPTY;
         Hash roots = Hash.ZERO;
         for (int batch = 0; batch < 400; batch++) {

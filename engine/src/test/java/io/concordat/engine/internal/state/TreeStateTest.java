@@ -8,7 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.legacy.BucketState;
-import io.concordat.engine.internal.legacy.OldEpochRules;
+import io.concordat.engine.internal.legacy.CrcFingerprints;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -100,8 +100,7 @@ class TreeStateTest {
                     assertThat(content(steady)).containsExactlyEntriesOf(content(buckets));
                     assertThat(List.of(steady.fingerprint(), restored.fingerprint()))
                             .containsOnly(TreeState.of(buckets).fingerprint());
-                    assertThat(steady.following(OldEpochRules.THIRD.fingerprints())
-                                    .fingerprint())
+                    assertThat(steady.following(CrcFingerprints.RULE).fingerprint())
                             .isEqualTo(buckets.fingerprint());
                     assertThat(List.of(steady.heapBytes(), restored.heapBytes()))
                             .containsOnly(TreeState.of(buckets).heapBytes());

@@ -1,6 +1,5 @@
 package io.concordat.jepsen.check.internal;
 
-import io.concordat.jepsen.check.Verdict;
 import io.concordat.jepsen.history.HistoryBuilder;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.internal.Edn;

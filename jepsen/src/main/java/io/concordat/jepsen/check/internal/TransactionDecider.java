@@ -57,7 +57,8 @@ public final class TransactionDecider implements ExplainingDecider {
             return Optional.of(order(graph, inferred.chains, level, budget, proof));
         }
         anomalies.forEach(proof);
-        return Optional.of(new Verdict.Invalid(anomalies.get(0).culprit(), anomalies.get(0).reason(), name()));
+        return Optional.of(
+                new Verdict.Invalid(anomalies.get(0).culprit(), anomalies.get(0).reason(), name()));
     }
 
     private static List<Anomaly> anomalies(Dependencies inferred, DependencyGraph graph, IsolationLevel level) {

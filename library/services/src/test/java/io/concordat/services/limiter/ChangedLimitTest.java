@@ -1,6 +1,5 @@
 package io.concordat.services.limiter;
 
-import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.services.TestMachine;
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Renewed;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Renew;
 import io.concordat.services.limiter.state.Limiters;
@@ -26,7 +26,8 @@ class ChangedLimitTest {
     private static final RateLimit SLOW = RateLimit.of(10, ofHours(1));
     private static final RateLimit FAST = RateLimit.of(10, ofSeconds(1));
 
-    private final TestMachine group = new TestMachine(new Limiters(100, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
+    private final TestMachine group =
+            new TestMachine(new Limiters(100, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
     private final LimiterClient client = new LimiterClient(group.link());
 
     private long remaining(String name) {

@@ -1,12 +1,12 @@
 package io.concordat.services.limiter;
 
-import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.api.OutcomeException;
 import io.concordat.bytes.Bytes;
 import io.concordat.services.TestMachine;
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Decision;
 import io.concordat.services.limiter.internal.Hits;
 import io.concordat.services.limiter.internal.Hits.Kind;
@@ -25,7 +25,8 @@ class HitsTest {
     private static final RateLimit BUDGET = RateLimit.of(1_000, Duration.ofSeconds(1_000));
     private static final String ANN = "shop/user=ann";
 
-    private TestMachine group = new TestMachine(new Limiters(64, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
+    private TestMachine group =
+            new TestMachine(new Limiters(64, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
     private final LimiterClient client = new LimiterClient(group.link());
 
     @BeforeEach
@@ -114,7 +115,8 @@ class HitsTest {
     @Test
     void aClientThatMayNotSetLimitsGetsNoRefundAndTheStoredLimit() {
         TestMachine open = group;
-        group = new TestMachine(new Limiters(64, new TreeSet<>(List.of(Bytes.wrap(new byte[32]))), SecondRevisionLimiter::orPresent));
+        group = new TestMachine(
+                new Limiters(64, new TreeSet<>(List.of(Bytes.wrap(new byte[32]))), SecondRevisionLimiter::orPresent));
         group.revision = 4;
         group.machine.open(open.state);
         assertThat(send(new Hits(Kind.CHARGE, Bytes.utf8(ANN), 400, BUDGET.withBurst(9_000)))

@@ -1,6 +1,5 @@
 package io.concordat.services.limiter;
 
-import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +8,7 @@ import io.concordat.api.Query;
 import io.concordat.bytes.Bytes;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.TestMachine;
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.services.limiter.state.Limiters;
 import java.time.Duration;
 import java.util.Collections;
@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** Queries get the time of the last write, as in a group. */
 class IdleGroupTest {
-    private final TestMachine group = new TestMachine(new Limiters(64, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
+    private final TestMachine group =
+            new TestMachine(new Limiters(64, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
     private final LimiterClient client = new LimiterClient(ServiceLink.of(
             command -> completedFuture(write(command)), query -> completedFuture(new Outcome.Reply(read(query)))));
     private long lastWrite;

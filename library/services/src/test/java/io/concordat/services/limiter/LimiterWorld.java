@@ -1,12 +1,12 @@
 package io.concordat.services.limiter;
 
-import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.error.ErrorCode;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.TestMachine;
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.services.limiter.internal.Decider;
 import io.concordat.services.limiter.state.Limiters;
 import java.time.Duration;
@@ -28,7 +28,8 @@ final class LimiterWorld {
 
     private static final long TIMEOUT = 3 * SECOND;
 
-    final TestMachine group = new TestMachine(new Limiters(100, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
+    final TestMachine group =
+            new TestMachine(new Limiters(100, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
     final LimiterClient direct = new LimiterClient(group.link());
     final List<Call> calls = new ArrayList<>();
     long commands;

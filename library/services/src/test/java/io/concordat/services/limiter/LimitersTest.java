@@ -1,6 +1,5 @@
 package io.concordat.services.limiter;
 
-import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Command;
@@ -9,6 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Decision;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Listed;

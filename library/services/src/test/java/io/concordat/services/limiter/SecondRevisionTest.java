@@ -1,11 +1,11 @@
 package io.concordat.services.limiter;
 
-import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.services.TestMachine;
+import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Renew;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Store;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Take;
@@ -22,7 +22,8 @@ class SecondRevisionTest {
     /** Recorded with the limiter of release 0.2. */
     private static final String RELEASED = "f00d507ce97298889be7be91b37582fab31a63b8ef7bbedd303616fc2fec4f18";
 
-    private final TestMachine group = new TestMachine(new Limiters(100, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
+    private final TestMachine group =
+            new TestMachine(new Limiters(100, Collections.emptySortedSet(), SecondRevisionLimiter::orPresent));
     private final Random random = new Random(2);
     private Hash seen = Hash.ZERO;
 

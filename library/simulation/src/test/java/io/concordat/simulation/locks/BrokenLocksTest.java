@@ -1,6 +1,5 @@
 package io.concordat.simulation.locks;
 
-import io.concordat.services.internal.legacy.OldLockRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Command;
@@ -8,6 +7,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.raft.RaftFactory;
+import io.concordat.services.internal.legacy.OldLockRules;
 import io.concordat.services.lock.LockMessages;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockLimits;

@@ -1,16 +1,14 @@
 package io.concordat.storage.internal.legacy;
 
-import java.util.List;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.legacy.FormatOneLog;
 import io.concordat.engine.internal.log.disk.SlotFile;
 import io.concordat.runtime.internal.PartialFile;
 import io.concordat.runtime.internal.PartialFile.Access;
-import io.concordat.storage.DurableFiles;
-import io.concordat.storage.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Converts the watermark files of data format 1, which are recognized by their size. */
 public final class FormatOneSlots {
@@ -21,7 +19,9 @@ public final class FormatOneSlots {
 
     private FormatOneSlots() {}
 
-    /** Replaces each old file atomically. After a crash, the next call converts the rest. The caller syncs their folder. */
+    /**
+     * Replaces each old file atomically. After a crash, the next call converts the rest. The caller syncs their folder.
+     */
     public static void migrate(List<Path> files) throws IOException {
         for (Path file : files) {
             if (!file.toString().endsWith(PARTIAL) && isOld(file)) {

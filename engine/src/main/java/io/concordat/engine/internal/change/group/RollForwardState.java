@@ -78,10 +78,10 @@ final class RollForwardState {
             LoadedSnapshot loaded =
                     LoadedSnapshot.load(store, Objects.requireNonNull(from.snapshot(), "the state cannot be frozen"));
             HostSetup setup = setup(from, loaded.state(), known);
-            machine = loaded.restore(context, setup.limits(), setup.epoch(), machines(setup));
+            machine = loaded.restore(setup.terms(context), machines(setup));
         } else {
             HostSetup setup = setup(from, frozen.view(), known);
-            machine = GroupMachine.continuing(frozen, context, setup.limits(), setup.epoch(), machines(setup));
+            machine = GroupMachine.continuing(frozen, setup.terms(context), machines(setup));
         }
         storage.storeSpace.watch(machine.isOnDisk() ? machine.keyedStore() : null);
         EpochExecution.Expected expected = new EpochExecution.Expected(storage.name, health.confirmed, store, index -> {

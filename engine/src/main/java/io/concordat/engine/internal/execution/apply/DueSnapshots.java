@@ -91,7 +91,7 @@ final class DueSnapshots {
         this.isLarge = storage::isLarge;
         this.group = epoch.group().name();
         this.stride = setup.protocol().snapshotStride(setup.settings());
-        this.schedule = new SnapshotSchedule(setup.epoch(), stride, Pace.NONE);
+        this.schedule = new SnapshotSchedule(setup.settings(), setup.rules(), stride, Pace.NONE);
         this.wanted = new WantedSnapshots(stride);
         this.views = new ViewThread(health, loops, "snapshot");
         this.writer = new SnapshotWriter(

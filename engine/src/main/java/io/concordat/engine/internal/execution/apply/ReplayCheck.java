@@ -16,7 +16,6 @@ import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineFailure;
-import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
 import io.concordat.engine.internal.state.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.state.snapshot.Manifest;
@@ -79,7 +78,7 @@ public final class ReplayCheck {
         this.snapshots = parts.snapshots();
         this.calls = parts.calls();
         this.changes = epoch.group().changes();
-        this.enabled = !OldEpochRules.replaysUnchecked(epoch.setup().epoch().revision());
+        this.enabled = epoch.setup().rules().checksReplays();
     }
 
     /** Execution continues from a stored state at {@code index}. */

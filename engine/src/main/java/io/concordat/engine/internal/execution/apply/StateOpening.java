@@ -23,8 +23,7 @@ record StateOpening(
     GroupMachine carry(EndedState from) {
         HostSetup setup = epoch.setup();
         MachineSource machines = new MachineSource(epoch.group().machines(), calls, false, storage.store.checkpoints());
-        GroupMachine opened =
-                GroupMachine.continuing(from.frozen(), epoch.groupContext(), setup.limits(), setup.epoch(), machines);
+        GroupMachine opened = GroupMachine.continuing(from.frozen(), setup.terms(epoch.groupContext()), machines);
         connect(opened);
         opened.continueChangesOf(epoch.group().changes());
         snapshots.carried(from, opened.changedByOpen());
@@ -36,8 +35,8 @@ record StateOpening(
         MachineSource machines = new MachineSource(
                 epoch.group().machines(), calls, from != null && from.newRules(), storage.store.checkpoints());
         GroupMachine opened = from == null
-                ? GroupMachine.empty(epoch.groupContext(), setup.limits(), setup.epoch(), machines)
-                : from.restore(epoch.groupContext(), setup.limits(), setup.epoch(), machines);
+                ? GroupMachine.empty(setup.terms(epoch.groupContext()), machines)
+                : from.restore(setup.terms(epoch.groupContext()), machines);
         connect(opened);
         opened.publishChangesTo(
                 epoch.group().changes(), from == null ? 0 : storage.store.lastChanges.in(from.manifest()));

@@ -28,6 +28,7 @@ import io.concordat.engine.internal.execution.Restoration;
 import io.concordat.engine.internal.execution.StoreRecord;
 import io.concordat.engine.internal.execution.Thrown;
 import io.concordat.engine.internal.execution.apply.ReplayCheck;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.engine.internal.log.disk.StorageException;
@@ -140,12 +141,12 @@ public final class LogReplay {
         GroupContext context = history.context(epoch);
         Limits limits = code.limits(agreed);
         if (loaded != null) {
-            this.machine = loaded.restore(context, limits, rules, machines);
+            this.machine = loaded.restore(OldEpochRules.terms(context, limits, rules), machines);
         } else if (history.floor() > 0) {
             FrozenGroup first = Restoration.ofNewGroup(history, charter());
-            this.machine = GroupMachine.continuing(first, context, limits, rules, machines);
+            this.machine = GroupMachine.continuing(first, OldEpochRules.terms(context, limits, rules), machines);
         } else {
-            this.machine = GroupMachine.empty(context, limits, rules, machines);
+            this.machine = GroupMachine.empty(OldEpochRules.terms(context, limits, rules), machines);
         }
         judgeChanges();
     }
@@ -230,7 +231,8 @@ public final class LogReplay {
         StoreCheckpoints checkpoints = new StoreCheckpoints(cluster, group.id(), code.self());
         MachineSource machines = new MachineSource(
                 code.machines(group, configuration), new MachineCalls(group.name()), false, checkpoints);
-        GroupMachine machine = GroupMachine.empty(context, code.limits(agreed), EpochStart.of(configuration), machines);
+        GroupMachine machine = GroupMachine.empty(
+                OldEpochRules.terms(context, code.limits(agreed), EpochStart.of(configuration)), machines);
         machine.apply(LogChain.genesis(context, configuration.roster().membership(configuration.epoch())));
         return new Result(whole(machine, checkpoints, group), group, configuration, false, false);
     }
@@ -272,9 +274,7 @@ public final class LogReplay {
             Settings agreed = charter().settings();
             machine = GroupMachine.continuing(
                     machine.freeze(),
-                    history.context(epoch),
-                    code.limits(agreed),
-                    EpochStart.of(charter()),
+                    OldEpochRules.terms(history.context(epoch), code.limits(agreed), EpochStart.of(charter())),
                     machines(false));
             judgeChanges();
         }

@@ -1,13 +1,11 @@
 package io.concordat.engine.internal.state.snapshot;
 
 import io.concordat.api.View;
-import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.internal.EpochStart;
-import io.concordat.config.Limits;
+import io.concordat.engine.internal.execution.ExecutionTerms;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.StoreRecord;
@@ -112,9 +110,9 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
     }
 
     /** The group in this state, with a new state machine. The state machine's own structure can be read once. */
-    public GroupMachine restore(GroupContext context, Limits limits, EpochStart epoch, MachineSource machines) {
+    public GroupMachine restore(ExecutionTerms terms, MachineSource machines) {
         try {
-            GroupMachine machine = new GroupMachine(context, limits, epoch, machines, state);
+            GroupMachine machine = new GroupMachine(terms, machines, state);
             if (own != null) {
                 machine.restoreOwn(own);
             }

@@ -2,9 +2,8 @@ package io.concordat.engine.internal.state.snapshot;
 
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
-import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Settings;
-import io.concordat.engine.internal.legacy.OldEpochRules;
+import io.concordat.engine.internal.execution.EpochRules;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.TreeState;
 
@@ -26,10 +25,9 @@ public final class SnapshotSchedule {
     private boolean endsInterval;
 
     /** {@code stride}: one that is due waits for the next multiple of this index. */
-    public SnapshotSchedule(EpochStart epoch, int stride, Pace since) {
-        Settings settings = epoch.settings();
+    public SnapshotSchedule(Settings settings, EpochRules rules, int stride, Pace since) {
         this.stride = stride;
-        this.entriesPerCommand = OldEpochRules.waitsForACommandPerEntry(epoch.revision()) ? 1 : 2;
+        this.entriesPerCommand = rules.entriesPerCommand();
         this.everyBytes = intervalBytes(settings);
         this.everyCommands = settings.number("snapshot.every-commands", 200_000, 1, Long.MAX_VALUE);
         this.pace = since;

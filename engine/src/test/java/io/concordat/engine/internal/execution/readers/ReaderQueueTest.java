@@ -13,6 +13,7 @@ import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineSource;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.order.replica.ContractNode;
 import io.concordat.engine.internal.order.replica.StepStage;
 import java.util.ArrayList;
@@ -70,9 +71,7 @@ class ReaderQueueTest {
         GroupMachine machine = machines.computeIfAbsent(
                 "g" + group,
                 name -> GroupMachine.empty(
-                        ContractNode.MAIN,
-                        Limits.DEFAULTS,
-                        EpochStart.PLAIN,
+                        OldEpochRules.terms(ContractNode.MAIN, Limits.DEFAULTS, EpochStart.PLAIN),
                         new MachineSource(Empty::new, new MachineCalls(name), false)));
         return new Job(machine, key, isLong);
     }

@@ -8,6 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Settings;
+import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.state.TreeState;
@@ -26,7 +27,7 @@ class SnapshotScheduleTest {
     }
 
     private static List<Long> due(int stride, Pace since, FrozenState state) {
-        SnapshotSchedule schedule = new SnapshotSchedule(EpochStart.PLAIN.withSettings(OFTEN), stride, since);
+        SnapshotSchedule schedule = schedule(EpochStart.PLAIN.withSettings(OFTEN), stride, since);
         List<Long> indexes = new ArrayList<>();
         for (long index = 1; index <= 20; index++) {
             if (schedule.executed(new LogEntry(0, Hash.ZERO, Batch.of(index, index, 0, List.of())), state)) {
@@ -57,14 +58,16 @@ class SnapshotScheduleTest {
 
         EpochStart sixth = EpochStart.PLAIN.withRevision(6).withSettings(OFTEN);
         LogEntry entry = new LogEntry(0, Hash.ZERO, Batch.of(1, 1, 0, List.of()));
-        assertThat(new SnapshotSchedule(sixth, 1, new Pace(0, 7)).executed(entry, large))
-                .isFalse();
-        assertThat(new SnapshotSchedule(sixth, 1, new Pace(0, 8)).executed(entry, large))
-                .isTrue();
+        assertThat(schedule(sixth, 1, new Pace(0, 7)).executed(entry, large)).isFalse();
+        assertThat(schedule(sixth, 1, new Pace(0, 8)).executed(entry, large)).isTrue();
     }
 
     @Test
     void aFalsePaceInAManifestDoesNotStopSnapshots() {
         assertThat(due(8, new Pace(Long.MAX_VALUE, 0))).containsExactly(8L, 16L);
+    }
+
+    private static SnapshotSchedule schedule(EpochStart epoch, int stride, Pace since) {
+        return new SnapshotSchedule(epoch.settings(), new OldEpochRules(epoch.revision()), stride, since);
     }
 }

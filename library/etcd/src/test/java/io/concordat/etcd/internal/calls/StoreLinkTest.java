@@ -1,6 +1,5 @@
 package io.concordat.etcd.internal.calls;
 
-import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +18,7 @@ import io.concordat.etcd.internal.auth.MemberSeals;
 import io.concordat.etcd.internal.exchange.Responder;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.EtcdStore;
+import io.concordat.etcd.internal.state.legacy.ThirdRevisionRules;
 import io.concordat.etcd.internal.watch.WatchHub;
 import io.concordat.etcd.internal.wire.Kv.ResponseHeader;
 import io.concordat.etcd.internal.wire.Store.Rules;

@@ -1,21 +1,22 @@
 package io.concordat.services.internal.legacy;
 
-import io.concordat.services.lock.LockMessages.LockLimits;
-import io.concordat.services.lock.LockMessages.LockReply;
-import io.concordat.bytes.MalformedException;
-import io.concordat.services.lock.state.LockScheduler;
-import io.concordat.services.lock.state.LockTable;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.services.lock.LockMessages.LockLimits;
+import io.concordat.services.lock.LockMessages.LockReply;
 import io.concordat.services.lock.state.LockRules;
+import io.concordat.services.lock.state.LockScheduler;
+import io.concordat.services.lock.state.LockTable;
 
 /** The locks of engine revisions 1 to 4. */
 public enum OldLockRules implements LockRules {
     /** Knows no clients, and so no shares. */
     FIRST {
         @Override
-        public LockReply execute(Command command, LockTable table, LockScheduler scheduler, LockLimits limits) throws MalformedException {
+        public LockReply execute(Command command, LockTable table, LockScheduler scheduler, LockLimits limits)
+                throws MalformedException {
             return new FirstRevisionCommands(table, scheduler, limits).execute(command);
         }
 

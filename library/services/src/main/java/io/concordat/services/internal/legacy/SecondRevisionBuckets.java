@@ -1,12 +1,7 @@
 package io.concordat.services.internal.legacy;
 
-import io.concordat.bytes.ByteReader;
-import io.concordat.bytes.MalformedException;
 import io.concordat.services.limiter.RateLimit;
-import io.concordat.services.limiter.state.Bucket;
 import io.concordat.services.limiter.state.BucketRules;
-import io.concordat.services.limiter.state.Usage;
-import java.util.List;
 
 /** The buckets of engine revision 2. A name has only one, and it is stored without a head. */
 public final class SecondRevisionBuckets implements BucketRules {

@@ -1,6 +1,5 @@
 package io.concordat.services.limiter.state;
 
-import java.util.function.Function;
 import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
@@ -11,7 +10,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
-import io.concordat.services.internal.legacy.SecondRevisionLimiter;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Decision;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Listed;
@@ -32,6 +30,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +43,7 @@ public final class Limiters implements StateMachine {
     private final int nameBytes;
     /** The clients that may say which limits hold; empty: all. */
     private final SortedSet<Bytes> setters;
+
     private final Function<Command, LimiterRules> rulesOf;
 
     private long allowedCount;

@@ -1,11 +1,11 @@
 package io.concordat.services.limiter.state;
 
-import java.util.List;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.services.internal.legacy.SecondRevisionBuckets;
+import java.util.List;
 
 /** How a {@link Usage} is stored. */
 public final class UsageFormat {
@@ -42,7 +42,9 @@ public final class UsageFormat {
             case FORMAT -> Entry.decode(value, in -> read(in, Bucket::decode));
             case WITH_DEBTS ->
                 Entry.decode(value, in -> read(in, one -> Bucket.decode(one).owing(one.u64())));
-            default -> Entry.decode(value, in -> new Usage(Bucket.decode(in).following(SecondRevisionBuckets.RULES), List.of(), 0));
+            default ->
+                Entry.decode(
+                        value, in -> new Usage(Bucket.decode(in).following(SecondRevisionBuckets.RULES), List.of(), 0));
         };
     }
 

@@ -1,18 +1,19 @@
 package io.concordat.services.lock.state;
 
-import io.concordat.services.lock.LockMessages.LockLimits;
-import io.concordat.services.lock.LockMessages.LockReply;
-import io.concordat.bytes.MalformedException;
-import io.concordat.services.lock.LockMessages;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.services.lock.LockMessages;
+import io.concordat.services.lock.LockMessages.LockLimits;
+import io.concordat.services.lock.LockMessages.LockReply;
 
 /** The steps of a lock's command that depend on the engine revision, as the newest revision takes them. */
 public interface LockRules {
     LockRules PRESENT = new LockRules() {};
 
-    default LockReply execute(Command command, LockTable table, LockScheduler scheduler, LockLimits limits) throws MalformedException {
+    default LockReply execute(Command command, LockTable table, LockScheduler scheduler, LockLimits limits)
+            throws MalformedException {
         return scheduler.execute(LockMessages.decode(command.bytes(), limits), command);
     }
 

@@ -1,6 +1,5 @@
 package io.concordat.services.lock.state;
 
-import java.util.function.Function;
 import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.Expiry;
@@ -10,8 +9,6 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
-import io.concordat.services.internal.legacy.FirstRevisionCommands;
-import io.concordat.services.internal.legacy.OldLockRules;
 import io.concordat.services.lock.LockMessages;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockLimits;
@@ -29,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,7 +178,6 @@ public final class Locks implements StateMachine {
 
         private final LockTable table;
         private final LockLimits limits;
-    private final Function<Expiry, LockRules> rules;
         private final long now;
         private int left;
 

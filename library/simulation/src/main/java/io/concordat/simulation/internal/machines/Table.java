@@ -27,7 +27,7 @@ public record Table(Home home, int rows, int meanBytes, boolean filled, double f
 
     /** Whether commands may throw under this engine revision without stopping the replicas. */
     boolean failsIn(int revision) {
-        return failing > 0 && !(home == Home.KEYED_STORE && OldEpochRules.undoesNoStore(revision));
+        return failing > 0 && !(home == Home.KEYED_STORE && !new OldEpochRules(revision).undoesStores());
     }
 
     /** The same bytes for the same {@code seed}. */
