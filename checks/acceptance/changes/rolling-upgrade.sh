@@ -1,22 +1,19 @@
 #!/usr/bin/env bash
-# Shows: nodes of a release from 0.2 to 0.14 are upgraded one by one, and no command fails; needs the git history or `RELEASE_HOME`
+# Shows: nodes of release 0.14 are upgraded one by one, and no command fails; needs the git history or `RELEASE_HOME`
 # Scale: 1
 #
 # The nodes of a release are replaced by this build one by one, and `upgrade` follows. A bench of the release and one of
 # this build run meanwhile: no command fails. The release is built from the history, unless RELEASE_HOME names a
 # checkout or an unpacked archive of it.
-#   [RELEASE=0.14|0.13|0.12|0.11|0.10|0.9|0.8|0.7|0.6|0.5|0.4|0.3|0.2] [RELEASE_HOME=DIR] [PROTOCOLS="raft pbft"] checks/acceptance/run rolling-upgrade
+#   [RELEASE_HOME=DIR] [PROTOCOLS="raft pbft"] checks/acceptance/run rolling-upgrade
 . "$(dirname "$0")/../lib/lib.sh"
 . "$ROOT/checks/acceptance/lib/changes.sh"
 WARMUP=$(scaled 10 2)
-RELEASE=${RELEASE:-0.14}
-[[ $RELEASE = 0.[2-9] || $RELEASE = 0.1[0-4] ]] || { say "RELEASE is one of 0.2 to 0.14, not $RELEASE"; exit 2; }
-read -r commit revision < <(tr -d '`' < "$ROOT/docs/operate/upgrade.md" \
-  | awk -F ' *[|] *' -v release="$RELEASE" '$2 == release "" { print $3, $5; exit }')
+RELEASE=0.14
 if [ -z "${RELEASE_HOME:-}" ]; then
   needs git mvn
   RELEASE_HOME="$WORK/release"
-  mkdir "$RELEASE_HOME" && git -C "$ROOT" archive "$commit" | tar xf - -C "$RELEASE_HOME" || exit 2
+  mkdir "$RELEASE_HOME" && git -C "$ROOT" archive ef215284 | tar xf - -C "$RELEASE_HOME" || exit 2
 fi
 old() { env -u CONCORDAT_CLASSPATH "$RELEASE_HOME/bin/concordat" "$@"; }
 old --version >&2 || exit 1
@@ -24,7 +21,7 @@ version=$("$CONCORDAT" --version -o json) || exit 1
 THIS=$(json version <<< "$version")
 NEWEST=$(json newestRevision <<< "$version")
 
-# The bench of 0.2 cannot be ended, so short ones follow each other.
+# Short benches follow each other, so that each reads its counters back.
 old_load() {
   while [ ! -f "$WORK/over" ]; do
     CONCORDAT_JAVA_OPTIONS=${BENCH_OPTIONS:-} old bench --cluster "$DIR" --service counter --outstanding 8 --rate "${RATE:-0}" \
@@ -37,7 +34,7 @@ is_refused() {
   [ $? = 8 ]
 }
 all_whole() { jq -se 'length > 0 and all(.acknowledged == .readBack and .failed == 0 and .unknown == 0)' "$1"; }
-# runs NODE RELEASE: 0.4 also stands for 0.4.0
+# runs NODE RELEASE: 0.14 also stands for 0.14.0
 runs() {
   c member ls | jq -se --argjson node "$1" --arg release "$2." 'any(.node == $node and (.release + "." | startswith($release)))' > /dev/null
 }
@@ -53,14 +50,10 @@ restart() {
 
 # Only node 1 still runs the release.
 while_mixed() {
-  [ "$revision" = "$NEWEST" ] || expect "$protocol: the upgrade is held back" is_refused c upgrade --dry-run
-  if [ "$RELEASE" = 0.2 ]; then
-    expect "$protocol: upgrade is refused" is_refused c upgrade
-  else
-    expect "$protocol: a client is added" c client add --name mixed --all
-    expect "$protocol: a setting changes" c config set limits.name-bytes 1KiB
-    expect "$protocol: the release changes a setting" old config unset limits.name-bytes --cluster "$DIR" --timeout 60s
-  fi
+  expect "$protocol: the upgrade is held back" is_refused c upgrade --dry-run
+  expect "$protocol: a client is added" c client add --name mixed --all
+  expect "$protocol: a setting changes" c config set limits.name-bytes 1KiB
+  expect "$protocol: the release changes a setting" old config unset limits.name-bytes --cluster "$DIR" --timeout 60s
   expect "$protocol: snapshots are saved" c snapshot save --all
   restart 2 "$RELEASE" old
   restart 2 "$THIS" "$CONCORDAT"
@@ -90,17 +83,11 @@ for protocol in ${PROTOCOLS:-raft pbft}; do
   expect "$protocol: none of their commands has failed" all_whole "$STATE/$protocol-old.bench"
   expect "$protocol: the lock has its fence $fence" test "$(c lock info kept | json fence)" = "${fence:-none}"
 
-  mkdir "$WORK/$protocol-client" && cp -p "$DIR/client.toml" "$WORK/$protocol-client"
+  mkdir "$WORK/$protocol-client" && cp -p "$DIR/client.toml" "$DIR/cluster.toml" "$WORK/$protocol-client"
   expect "$protocol: a key is rotated" c member rotate-key 1
-  if [ "$RELEASE" = 0.2 ]; then
-    expect "$protocol: a fresh file is exported" c config export "$WORK/$protocol-client/cluster.toml"
-  else
-    # From 0.3 on, a client follows the epochs from the first file.
-    cp "$DIR/cluster.toml" "$WORK/$protocol-client"
-  fi
   expect "$protocol: the release's client works after that" old counter add after --cluster "$WORK/$protocol-client" --timeout 30s
   end_cluster "$protocol" $nodes
-  [ "$revision" = "$NEWEST" ] || expect "$protocol: the release refuses an upgraded directory" \
+  expect "$protocol: the release refuses an upgraded directory" \
     is_refused timeout 60 env -u CONCORDAT_CLASSPATH "$RELEASE_HOME/bin/concordat" node "$DIR/node-2"
 done
 finish "{\"release\":\"$RELEASE\",$FIGURES}"

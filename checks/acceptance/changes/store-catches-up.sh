@@ -1,24 +1,17 @@
 #!/usr/bin/env bash
-# Shows: with a store of 1 GiB and a new key every five seconds, a new member needs one transfer, and a voter that has missed changes needs none; needs 15 GB of disk, and the git history or `RELEASE_HOME`
+# Shows: with a store of 1 GiB and a new key every five seconds, a new member needs one transfer, and a voter that has missed changes needs none; needs 15 GB of disk
 # Scale: 0.1
 #
 # In each part, a voter is down during a `member add` and two new keys, and then the added member starts. Writes go on.
 #   plain: nothing else happens
 #   kill:  both get SIGKILL while they execute the missed epochs
-#   mixed: all other members run release 0.12, which keeps no ended epochs. RELEASE_HOME names a checkout of it
 # At scale 1, run one protocol at a time.
-#   [PARTS="plain kill mixed"] [PROTOCOLS="raft pbft"] [RELEASE_HOME=DIR] checks/acceptance/run store-catches-up
+#   [PARTS="plain kill"] [PROTOCOLS="raft pbft"] checks/acceptance/run store-catches-up
 . "$(dirname "$0")/../lib/lib.sh"
 . "$ROOT/checks/acceptance/lib/programs.sh"
 program_classpath
-PARTS=${PARTS:-plain kill mixed}
+PARTS=${PARTS:-plain kill}
 MEBIBYTES=$(scaled 1024 40)
-if [[ $PARTS == *mixed* && -z ${RELEASE_HOME:-} ]]; then
-  needs git mvn
-  RELEASE_HOME="$WORK/release"
-  mkdir "$RELEASE_HOME" && git -C "$ROOT" archive 20daa171 | tar xf - -C "$RELEASE_HOME" || exit 2
-  env -u CONCORDAT_CLASSPATH "$RELEASE_HOME/bin/concordat" --version >&2 || exit 2
-fi
 compile_driver speed.StoreRestart
 # Only SHA-256 needs the optimizing compiler, which would otherwise take most of a small machine.
 [ "$(nproc)" -gt 4 ] || CONCORDAT_NODE_OPTIONS=${CONCORDAT_NODE_OPTIONS:--XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=$ROOT/.mvn/test-compiler.json}
@@ -58,33 +51,19 @@ catch_up() {
   FIGURES="$FIGURES,\"$NAME-node-$1\":{\"seconds\":$((SECONDS - began)),\"transfers\":$(transfers "$1"),\"replayedEpochs\":$(logged "$1" 'executes the missed')}"
 }
 
-others_go_back() {
-  local node DRIVER=(-cp "$(cat "$RELEASE_HOME/cli/target/launch/classpath"):$WORK/classes" "${DRIVER[2]}")
-  signal_programs TERM $(seq $((VOTERS - 1)))
-  for node in $(seq $((VOTERS - 1))); do start "$node"; done
-  for node in $(seq $((VOTERS - 1))); do await is_ready "$node" || return 1; done
-}
-
 part() {
   local away=$VOTERS added=$((++LAST_NODE)) token keys
-  [ "$PART" != mixed ] || others_go_back || return 1
   client steady "$DIR/enough-$PART" > "$FILES-calls" &
   PIDS[load]=$!
   kill_programs "$away"
   token=$(c member add --host 127.0.0.1) && "$CONCORDAT" join "$token" "$DIR/node-$added" --no-start > /dev/null || return 1
   add_keys 2 && catch_up "$away" || return 1
-  # Beside members of 0.12, a transfer needs a pause between changes.
-  client keys "$DIR/enough-$PART" "$([ "$PART" = mixed ] && echo 4 || echo 100)" &
+  client keys "$DIR/enough-$PART" 100 &
   keys=$!
   catch_up "$added" || { kill "$keys"; return 1; }
-  if [ "$PART" = mixed ]; then
-    expect "$NAME: the voter says why it fetches the store" test "$(logged "$away" 'has not kept them')" = 1
-    expect "$NAME: at most one whole transfer is wasted" test "$(logged "$added" 'cannot execute the epochs')" -le 1
-  else
-    expect "$NAME: the voter needs no transfer" test "$(transfers "$away")" = 0
-    expect "$NAME: the new member needs one transfer" test "$(transfers "$added")" = 1
-    expect "$NAME: that transfer has outlasted a change" test "$(logged "$added" 'executes the missed')" -gt 0
-  fi
+  expect "$NAME: the voter needs no transfer" test "$(transfers "$away")" = 0
+  expect "$NAME: the new member needs one transfer" test "$(transfers "$added")" = 1
+  expect "$NAME: that transfer has outlasted a change" test "$(logged "$added" 'executes the missed')" -gt 0
   touch "$DIR/enough-$PART"
   expect "$NAME: no call fails" wait "${PIDS[load]}"
   unset 'PIDS[load]'

@@ -72,8 +72,6 @@ module io.concordat.core {
             io.concordat.node,
             io.concordat.remote,
             io.concordat.simulation;
-    exports io.concordat.memory.internal.legacy to
-            io.concordat.client;
     exports io.concordat.protocol.internal to
             io.concordat.engine,
             io.concordat.pbft,

@@ -10,7 +10,7 @@ public interface Subscription extends AutoCloseable {
      *
      * <ul>
      *   <li>with a {@code ClientException} if the members refuse it: {@code WRONG_IDENTITY} for a key without the right
-     *       to read the whole group, {@code WRONG_VERSION} for members of release 0.3 or older, and {@code USAGE} for a
+     *       to read the whole group, and {@code USAGE} for a
      *       group of services;
      *   <li>with an {@link IllegalStateException} at a gap that the listener does not handle, and at a change that the
      *       codec of a {@link TypedGroup} cannot read.

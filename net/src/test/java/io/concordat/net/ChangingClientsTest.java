@@ -3,7 +3,6 @@ package io.concordat.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.EpochUpdate;
@@ -15,7 +14,6 @@ import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.ClientDialer;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
@@ -25,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class ChangingClientsTest {
     private static final Report UNKNOWN_KEY = new Report("closed", "WRONG_IDENTITY");
-    private static final Report OUTDATED = new Report("closed", "WRONG_CONFIGURATION");
 
     @Test
     void aRevokedKeyIsCutOffANewOneAdmittedAndRolesChangeOnOpenConnections() throws Exception {
@@ -89,35 +86,6 @@ class ChangingClientsTest {
     }
 
     @Test
-    void anOldRaftClientStaysWhileMembersChangeAndIsRefusedAfterASwitch() throws Exception {
-        try (ChangingCluster cluster = new ChangingCluster(true, "raft", 2)) {
-            Member node = cluster.node(1).start(cluster.change(c -> c.withoutMember(2)));
-            try (NettyDialer old = oldClient(cluster, Map.of("protocol", "raft", "member", "#0", "a-key", "1"))) {
-                Recorder connection = opened(old);
-                node.follow(cluster.change(c -> c.withProtocol("pbft")));
-                assertThat(connection.next()).isEqualTo(OUTDATED);
-                assertThat(dial(old, 1).next()).isEqualTo(OUTDATED);
-            }
-            opened(cluster.client(cluster.first.client, false));
-        }
-    }
-
-    @Test
-    void anOldPbftClientStaysOnlyWhileTheVotersAreTheSame() throws Exception {
-        try (ChangingCluster cluster = new ChangingCluster(true, "pbft", 1)) {
-            ClusterMember learner = cluster.machine(2).asVoter(false);
-            Member node = cluster.node(1).start(cluster.change(c -> c.withMember(learner)));
-            String listed = "1 " + cluster.at(0).roster().voters().get(0).key().toHex();
-            String member = "#" + Hash.of(Bytes.utf8(listed)).bytes().toHex().substring(0, 16);
-            try (NettyDialer old = oldClient(cluster, Map.of("protocol", "pbft", "member", member))) {
-                Recorder connection = opened(old);
-                node.follow(cluster.change(c -> c.withMember(learner.asVoter(true))));
-                assertThat(connection.next()).isEqualTo(OUTDATED);
-            }
-        }
-    }
-
-    @Test
     void anAdministratorConnectsAlthoughClientsHaveReachedTheLimit() throws Exception {
         try (ChangingCluster cluster = new ChangingCluster(false, "raft", 1)) {
             Member node = cluster.node(1).start(cluster.at(0));
@@ -169,18 +137,6 @@ class ChangingClientsTest {
             connection.send(Frame.of(Frame.Kind.REPLIES, 0, Bytes.EMPTY, Bytes.wrap(new byte[2 << 10])));
             assertThat(node.reports.next().what()).isEqualTo("client closed");
         }
-    }
-
-    /** A dialer that is given no history announces no abilities, as an old release. */
-    private static NettyDialer oldClient(ChangingCluster cluster, Map<String, String> agreed) {
-        return new NettyDialer(new NettyDialer.Config(
-                TestCluster.CLUSTER,
-                new TreeMap<>(agreed),
-                false,
-                cluster.first.clientAddresses,
-                cluster.first.security(cluster.first.client),
-                Limits.DEFAULTS,
-                1));
     }
 
     private static Recorder dial(NettyDialer dialer, int node) {

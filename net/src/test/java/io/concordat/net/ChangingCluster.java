@@ -50,10 +50,6 @@ public final class ChangingCluster implements AutoCloseable {
         public Member start(EpochHistory history) {
             follow(history);
             transport.onEpochs(this::learn);
-            return startAsOldRelease();
-        }
-
-        Member startAsOldRelease() {
             transport.start(reports, reports);
             return this;
         }

@@ -218,23 +218,6 @@ class ChangingPeersTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void anOldReleaseConnectsInEpochZeroAndIsThenToldToUpgrade(int old) throws Exception {
-        try (ChangingCluster cluster = new ChangingCluster(true, "raft", 2)) {
-            cluster.node(old).startAsOldRelease();
-            Member fresh = cluster.node(3 - old).start(cluster.at(0));
-            fresh.reports.await("connected " + old);
-            fresh.follow(cluster.change(same -> same));
-            assertThat(fresh.reports.next()).isEqualTo(new Report("disconnected " + old, false));
-            NettyTransport dialling = cluster.node(1).transport;
-            TestCluster.await(() -> dialling.refusal(2)
-                    .filter(why -> why.code() == ErrorCode.WRONG_VERSION)
-                    .isPresent());
-            assertThat(dialling.refusal(2).orElseThrow().message()).endsWith("Upgrade node " + old);
-        }
-    }
-
     @Test
     void longerFramesPassAtOnceAndShorterOnesAreDemandedAfterTheEpochHasSettled() throws Exception {
         try (ChangingCluster cluster = new ChangingCluster(false, "raft", 2)) {

@@ -2,10 +2,7 @@ package io.concordat.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.bytes.Bytes;
 import io.concordat.net.Recorder.Report;
-import io.concordat.net.internal.trust.Hello;
-import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.Lane;
 import java.util.List;
@@ -24,10 +21,7 @@ class DeadBehindProxyTest {
     @Test
     void membersAndClientsGiveUpOnlyTheDeadConnections() throws Exception {
         try (TestCluster healthy = new TestCluster(true, 2);
-                TestCluster mixed = new TestCluster(false, 2);
-                Probe oldMember = new Probe(mixed.security(mixed.keys.get(1)));
                 TestCluster cluster = new TestCluster(true, 2)) {
-            Recorder peerOfOldMember = connectWithoutPulses(mixed, oldMember);
             List<Recorder> undisturbed = idleMembersAndAClientThatIsNotRead(healthy);
             NettyTransport second = cluster.bound(cluster.config(2));
             second.start(two, new Recorder(0));
@@ -54,7 +48,6 @@ class DeadBehindProxyTest {
             first.send(2, Lane.BULK, TestCluster.peerFrame("again"));
             two.await("BULK from 1");
             assertThat(undisturbed).allMatch(Recorder::quiet);
-            assertThat(peerOfOldMember.quiet()).isTrue();
         }
     }
 
@@ -73,33 +66,5 @@ class DeadBehindProxyTest {
         first.await("client opened");
         ((ClientConnection) second.await("client opened").detail()).pause();
         return List.of(first, second, clients);
-    }
-
-    private static Recorder connectWithoutPulses(TestCluster cluster, Probe oldMember) throws Exception {
-        Recorder second = new Recorder(22);
-        cluster.bound(cluster.config(2)).start(second, second);
-        for (Lane lane : Lane.values()) {
-            Hello hello = new Hello(
-                    1,
-                    1,
-                    TestCluster.CLUSTER,
-                    ConnectionRole.PEER,
-                    1,
-                    2,
-                    lane,
-                    1,
-                    Recorder.facts(11),
-                    TestCluster.AGREED,
-                    cluster.keys.get(1).publicKey(),
-                    0,
-                    false,
-                    false,
-                    false,
-                    Bytes.EMPTY,
-                    "");
-            assertThat(oldMember.dial(cluster.peerAddress(2), null, hello)).isEqualTo("welcome");
-        }
-        second.await("connected 1");
-        return second;
     }
 }

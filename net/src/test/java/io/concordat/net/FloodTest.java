@@ -262,9 +262,7 @@ class FloodTest {
                 new TreeMap<>(),
                 cluster.client.publicKey(),
                 0,
-                false,
-                false,
-                false,
+                Hello.ABILITIES,
                 Bytes.EMPTY,
                 "");
     }

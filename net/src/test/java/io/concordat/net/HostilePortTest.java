@@ -71,9 +71,7 @@ class HostilePortTest {
                     TestCluster.AGREED,
                     cluster.admin.publicKey(),
                     0,
-                    false,
-                    false,
-                    false,
+                    Hello.ABILITIES,
                     Bytes.EMPTY,
                     "");
             try (Socket socket = open(transport.clientAddress())) {
@@ -301,9 +299,7 @@ class HostilePortTest {
                 new TreeMap<>(),
                 cluster.client.publicKey(),
                 0,
-                false,
-                false,
-                false,
+                Hello.ABILITIES,
                 Bytes.EMPTY,
                 "");
     }

@@ -220,9 +220,7 @@ class IdentityTest {
                 TestCluster.AGREED,
                 key.publicKey(),
                 0,
-                false,
-                false,
-                false,
+                Hello.ABILITIES,
                 Bytes.EMPTY,
                 "");
     }
@@ -242,9 +240,7 @@ class IdentityTest {
                 agreed,
                 hello.key(),
                 0,
-                false,
-                false,
-                false,
+                Hello.ABILITIES,
                 Bytes.EMPTY,
                 "");
     }

@@ -8,11 +8,13 @@ import io.concordat.net.internal.trust.CurrentEpoch;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.RejectReason;
+import io.concordat.net.internal.trust.OlderReleases;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import java.net.InetSocketAddress;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -22,13 +24,18 @@ public final class Probe implements AutoCloseable {
     private final Endpoint endpoint;
 
     public Probe(Security security) {
+        this(security, TestCluster.AGREED);
+    }
+
+    Probe(Security security, SortedMap<String, String> agreed) {
         endpoint = new Endpoint(
                 1,
                 TestCluster.CLUSTER,
-                TestCluster.AGREED,
+                agreed,
                 new CurrentEpoch(1, Set.of(), security, Limits.DEFAULTS),
                 new WireCounters(),
-                SettingValues.AS_TEXT);
+                SettingValues.AS_TEXT,
+                new OlderReleases());
     }
 
     public String dial(InetSocketAddress target, Bytes pinned, Hello hello) throws Exception {

@@ -119,7 +119,7 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
 
     private String advice(Collection<List<Integer>> equal) {
         return equal.stream().anyMatch(nodes -> nodes.size() >= FaultModel.CRASH.quorum(answers.size()))
-                ? "From release 0.4 on, a node that differs from a quorum repairs itself: keep its"
+                ? "A node that differs from a quorum repairs itself: keep its"
                         + " data directory, and find the cause. See \"Differing states\" in"
                         + " docs/use/machine-failures.md"
                 : "No state has a majority, so the state machine or its codec is probably not deterministic."

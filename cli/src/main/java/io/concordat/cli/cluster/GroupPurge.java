@@ -82,32 +82,13 @@ final class GroupPurge {
         long id = new SecureRandom().nextLong();
         GroupPurge purge = new GroupPurge(client, 0, wait, warnings);
         purge.forEachMember(
-                member -> {
-                    if (member.has(14)) {
-                        wait.await(
-                                member.node,
-                                "the log",
-                                member.of(NodeOperations.PURGE_LOG, id),
-                                wait.clock.getAsLong());
-                    } else {
-                        warnings.accept(
-                                "node " + member.node + " needs release 0.14 to purge the files of its log. With"
-                                        + " segments, or with over 8 MiB of log, it may keep deleted values there.");
-                    }
-                },
+                member -> wait.await(
+                        member.node, "the log", member.of(NodeOperations.PURGE_LOG, id), wait.clock.getAsLong()),
                 (node, e) -> warnings.accept(correctAndRepeat(notPurged("the log of node " + node, e.getMessage()))));
     }
 
     private void purge() {
         synchronized (wait) {
-            ClusterStatus.withoutHashes(client, client.allMembers(), wait.timeout)
-                    .reachableNodes()
-                    .filter(status -> !Release.isAtLeast(status.getRelease(), 0, 12))
-                    .forEach(old -> {
-                        throw CommandFailed.usage(
-                                "node " + old.getNode() + " runs a release that has no --purge; nothing was purged",
-                                "release 0.12 or later on all members");
-                    });
             forEachMember(
                     member -> {
                         if (await(member, NodeOperations.PURGE, wait.clock.getAsLong()) == PurgeState.UNSUPPORTED) {
@@ -178,6 +159,10 @@ final class GroupPurge {
                         }
                         if (answer.status() == null) {
                             throw CommandFailed.of(ErrorCode.NO_QUORUM.name(), answer.error());
+                        }
+                        String release = answer.status().getRelease();
+                        if (Release.isTooOld(release)) {
+                            throw CommandFailed.of(ErrorCode.WRONG_VERSION.name(), "it " + Release.refusal(release));
                         }
                         task.accept(new PurgeSteps(client, node, answer.status(), wait.timeout));
                     } catch (CommandFailed e) {

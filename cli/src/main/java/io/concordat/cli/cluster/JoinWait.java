@@ -33,7 +33,7 @@ record JoinWait(int node, Supplier<StatusReply> status, BooleanSupplier runs) {
         try {
             StatusReply reply = status.get();
             // A PBFT replica that has left its view alone names no leader, but follows the others.
-            return reply.getLeader() != 0 || (reply.getReadyKnown() && reply.getConditionsCount() == 0);
+            return reply.getLeader() != 0 || reply.getConditionsCount() == 0;
         } catch (CommandFailed e) {
             // A node that catches up under load may be too busy for a handshake.
             boolean lost = e.code().equals(ErrorCode.CONNECTION_LOST.name());

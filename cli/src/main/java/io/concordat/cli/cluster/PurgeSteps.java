@@ -6,8 +6,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.PurgeReport;
-import io.concordat.change.internal.PurgeState;
-import io.concordat.change.internal.Release;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.internal.PlainText;
@@ -18,7 +16,7 @@ import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Asks one member for the steps of a purge, in the form that its release understands. */
+/** Asks one member for the steps of a purge. */
 final class PurgeSteps {
     private final ClusterClient client;
     private final Duration timeout;
@@ -32,44 +30,23 @@ final class PurgeSteps {
         this.timeout = timeout;
     }
 
-    /** Whether the member runs release 0.{@code minor} or later. An unknown request would close its connection. */
-    boolean has(int minor) {
-        return Release.isAtLeast(status.getRelease(), 0, minor);
-    }
-
     String group() {
         return "group " + PlainText.line(status.getGroup());
     }
 
     /** Each call of the result asks once. {@code step} is a value for {@link NodeOperations#PURGE_STEP}. */
     Supplier<PurgeReport> of(int step, long argument) {
-        Bytes question = new ByteWriter(12).u32(client.group()).u64(argument).toBytes();
+        Bytes question =
+                new ByteWriter(16).u32(step).u32(client.group()).u64(argument).toBytes();
         return () -> {
+            Bytes answer = ClientOptions.await(
+                    Administration.through(client).operation(node, NodeOperations.PURGE_STEP, question, timeout),
+                    timeout);
             try {
-                return has(14) ? report(step, question) : bareState(has(13) ? step : NodeOperations.PURGE, question);
+                return ByteReader.all(answer, PurgeReport::decode);
             } catch (MalformedException e) {
                 throw CommandFailed.of(ErrorCode.MALFORMED.name(), "its answer is unknown");
             }
         };
-    }
-
-    private PurgeReport report(int step, Bytes question) throws MalformedException {
-        Bytes whole = new ByteWriter(16).u32(step).raw(question).toBytes();
-        return ByteReader.all(ask(NodeOperations.PURGE_STEP, whole), PurgeReport::decode);
-    }
-
-    /** Such a member may be rewriting a large store, so it always counts as making progress. */
-    private PurgeReport bareState(int operation, Bytes question) throws MalformedException {
-        PurgeState state = PurgeState.decode(ask(operation, question)).orElseThrow(() -> new MalformedException(""));
-        return new PurgeReport(
-                state,
-                "is busy, and its release does not say with what. If it has restarted after a transfer, and its disk is"
-                        + " idle, restart it again",
-                System.nanoTime());
-    }
-
-    private Bytes ask(int operation, Bytes question) {
-        return ClientOptions.await(
-                Administration.through(client).operation(node, operation, question, timeout), timeout);
     }
 }

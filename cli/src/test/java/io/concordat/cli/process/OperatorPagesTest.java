@@ -115,7 +115,7 @@ class OperatorPagesTest {
         Object token = json("member add --host 127.0.0.1").object().get("token");
         json("member promote " + json("join " + token + " node-9").object().get("node"));
         long before = epoch();
-        follow("docs/operate/settings.md", "docs/operate/older-releases.md");
+        follow("docs/operate/settings.md");
 
         assertThat(json("config print").objects())
                 .contains(

@@ -29,15 +29,6 @@ public record NodeReport(
         MemoryReport memory,
         List<Objection> objections,
         long copyFloor) {
-    /** As release 0.6 and older report. */
-    public NodeReport(
-            int node,
-            Configuration configuration,
-            long clusterNanos,
-            Abilities abilities,
-            SortedMap<Integer, Progress> groups) {
-        this(node, configuration, clusterNanos, abilities, groups, MemoryReport.NONE, List.of(), 0);
-    }
 
     /**
      * One group at the node.

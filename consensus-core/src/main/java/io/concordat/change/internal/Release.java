@@ -8,28 +8,27 @@ public final class Release {
     /** The version of the Maven artifacts; a test compares the two. */
     public static final String NUMBER = "0.15.0";
 
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})\\b");
+    public static final String PAGE = "docs/operate/older-releases.md";
+
+    /** Of the oldest release that may run beside this one. */
+    private static final int OLDEST_MINOR = 14;
+
+    private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})\\.\\d{1,9}");
 
     private Release() {}
 
     /** False if {@code reported} is no number of a release. */
-    public static boolean isAtLeast(String reported, int major, int minor) {
+    public static boolean isTooOld(String reported) {
         Matcher number = FORM.matcher(reported);
-        if (!number.lookingAt()) {
-            return false;
-        }
-        int order = Integer.compare(Integer.parseInt(number.group(1)), major);
-        return order > 0 || (order == 0 && Integer.parseInt(number.group(2)) >= minor);
+        return number.matches()
+                && Integer.parseInt(number.group(1)) == 0
+                && Integer.parseInt(number.group(2)) < OLDEST_MINOR;
     }
 
-    /**
-     * The release of a node. Releases before 0.4 report no number, and 0.3 was the first that could change its
-     * configuration. Nodes of 0.1 do not talk to later clients.
-     */
-    public static String of(String reported, boolean changes) {
-        if (!reported.isEmpty()) {
-            return reported;
-        }
-        return changes ? "0.3" : "0.2";
+    /** Why a member that runs {@code release} is refused, and the way out. The member precedes this text. */
+    public static String refusal(String release) {
+        return "runs release " + release + ", but " + NUMBER + " works only beside 0." + OLDEST_MINOR + " or later."
+                + " Upgrade to 0." + OLDEST_MINOR + " first, or stop all members and start them with " + NUMBER
+                + ". See " + PAGE;
     }
 }

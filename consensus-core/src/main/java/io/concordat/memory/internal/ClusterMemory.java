@@ -6,7 +6,6 @@ import io.concordat.change.Roster;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.AgreedLimits;
 import io.concordat.runtime.internal.PeerAccount;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -26,22 +25,13 @@ public final class ClusterMemory {
     private final Roster roster;
     private final SortedMap<Integer, MemoryReport> withLearners;
     private final SortedMap<Integer, MemoryReport> reports;
-    private final int oldVoters;
 
     /** {@code answers}: by node. Learners set no limit, because a change neither waits for them nor asks them. */
     public ClusterMemory(Roster roster, Map<Integer, MemoryReport> answers) {
         this.roster = roster;
         this.withLearners = new TreeMap<>(answers);
-        withLearners.values().removeIf(MemoryReport.NONE::equals);
         this.reports = new TreeMap<>(answers);
         reports.keySet().removeIf(node -> roster.voter(node).isEmpty());
-        this.oldVoters = Collections.frequency(reports.values(), MemoryReport.NONE);
-        reports.values().removeIf(MemoryReport.NONE::equals);
-    }
-
-    /** Whether a voter runs a release that reports nothing, and is either correct or needed for a quorum of reports. */
-    public boolean hasOldVoter() {
-        return oldVoters >= roster.oneCorrect() || (oldVoters > 0 && reports.size() < roster.quorum());
     }
 
     /** Whether a voter without a report may have less than {@link #heap}. Under PBFT, f of them count as faulty. */

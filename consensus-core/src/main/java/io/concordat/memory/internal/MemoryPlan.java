@@ -31,7 +31,7 @@ public record MemoryPlan(Settings settings, long heap) {
     /** The default heap grows no further than this for the sake of large commands alone. */
     private static final long GROWN_DEFAULT_HEAP = HEAP.byDefault * 3 / 2;
 
-    /** For limits and a heap that are both given. Clients of release 0.6 look for "jvm.heap" in the refusal. */
+    /** For limits and a heap that are both given. */
     public static MemoryPlan of(HeapDemand demand, long heap) {
         Settings agreed = demand.agreed();
         if (demand.spare(heap) >= 0) {

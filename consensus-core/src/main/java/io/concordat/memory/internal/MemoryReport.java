@@ -4,7 +4,6 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,8 +16,6 @@ import java.util.TreeMap;
  * @param groups by their numbers
  */
 public record MemoryReport(long heap, long keptChanges, SortedMap<Integer, GroupUse> groups) {
-    /** Of a member of release 0.6 or older. */
-    public static final MemoryReport NONE = new MemoryReport(0, 0, Collections.emptySortedMap());
 
     /** The heap of a member that accepts any limits. No decoded size is higher, so that sums cannot overflow. */
     public static final long UNCHECKED = 1L << 55;
@@ -34,9 +31,6 @@ public record MemoryReport(long heap, long keptChanges, SortedMap<Integer, Group
     }
 
     public static MemoryReport decode(ByteReader in) throws MalformedException {
-        if (in.remaining() == 0) {
-            return NONE;
-        }
         long heap = size(in);
         long keptChanges = size(in);
         SortedMap<Integer, GroupUse> groups = new TreeMap<>();

@@ -246,11 +246,10 @@ class MemoryPlanTest {
         MemoryReport correct = report(4_096, GroupUse.NONE);
         long most = MemoryReport.UNCHECKED;
         for (MemoryReport lie : List.of(
-                MemoryReport.NONE,
+                new MemoryReport(0, 0, new TreeMap<>()),
                 report(512, GroupUse.NONE),
                 new MemoryReport(most, most, new TreeMap<>(Map.of(0, new GroupUse(most, Map.of(KEY, most), most)))))) {
             ClusterMemory memory = memory(first, correct, lie);
-            assertThat(memory.hasOldVoter()).isFalse();
             assertThat(state(created(first, 20, memory))).isEqualTo(128);
         }
         ClusterMemory oneSmall = memory(first, correct, report(512, GroupUse.NONE));
@@ -267,7 +266,6 @@ class MemoryPlanTest {
         MemoryReport large = report(4_096, GroupUse.NONE);
         assertThat(state(created(first, 20, memory(first, large, report(512, GroupUse.NONE)))))
                 .isEqualTo(12);
-        assertThat(memory(first, large, MemoryReport.NONE).hasOldVoter()).isTrue();
 
         ClusterMemory three = new ClusterMemory(first.roster(), Map.of(1, large, 2, large, 3, large));
         Configuration next = created(first, 20, three);
@@ -317,14 +315,6 @@ class MemoryPlanTest {
         assertThatThrownBy(() -> MemoryPlan.ofNewCluster(settings(STATE.key, 30 << 10), 3, Settings.NONE))
                 .isInstanceOfSatisfying(
                         PlanRefused.class, e -> assertThat(e.expected).doesNotContain("jvm.heap"));
-    }
-
-    @Test
-    void twoReportsAndAnOldVoterAreTooFewForAPlanUnderPbft() {
-        MemoryReport report = report(512, GroupUse.NONE);
-        ClusterMemory memory = new ClusterMemory(
-                cluster("pbft", Settings.NONE).roster(), Map.of(1, report, 2, report, 3, MemoryReport.NONE));
-        assertThat(memory.hasOldVoter()).isTrue();
     }
 
     @Test

@@ -16,7 +16,6 @@ import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.PbftDefences;
-import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Succession;
 import io.concordat.change.internal.UpgradeRisks;
 import io.concordat.client.internal.Durations;
@@ -27,7 +26,6 @@ import io.concordat.client.internal.change.ApprovedEdit;
 import io.concordat.client.internal.change.ChangeDeadline;
 import io.concordat.client.internal.change.CommonVersions;
 import io.concordat.client.internal.change.FirstMove;
-import io.concordat.client.internal.change.GroupCreation;
 import io.concordat.client.internal.change.GroupEdits;
 import io.concordat.client.internal.change.RunningChange;
 import io.concordat.client.internal.core.ClientCore;
@@ -38,6 +36,7 @@ import io.concordat.client.internal.survey.Poll;
 import io.concordat.client.internal.survey.RepeatedQuestion;
 import io.concordat.client.internal.survey.Survey;
 import io.concordat.error.ErrorCode;
+import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
@@ -547,18 +546,13 @@ public final class ClusterChanges {
 
     private CompletableFuture<Configuration> adding(
             BiFunction<Configuration, Survey, Configuration> add, Duration timeout) {
-        return creating(new GroupCreation(add), timeout);
-    }
-
-    private CompletableFuture<Configuration> creating(GroupCreation creation, Duration timeout) {
-        long deadline = context.deadline(timeout);
-        CompletableFuture<Configuration> attempt = change(creation, timeout);
-        return Futures.cancelling(attempt, attempt.exceptionallyCompose(failure -> {
-            Throwable last = creation.finalFailure(failure);
-            return last == null
-                    ? creating(creation, Duration.ofNanos(deadline - context.now()))
-                    : CompletableFuture.failedFuture(last);
-        }));
+        return change(
+                (next, survey) -> {
+                    Configuration added = add.apply(next, survey);
+                    return added.withSettings(
+                            MemoryPlan.ofCreation(next, added, survey.memory()).settings());
+                },
+                timeout);
     }
 
     /** Mounts those of {@code services} that {@code group} does not have yet. */
@@ -605,7 +599,7 @@ public final class ClusterChanges {
     /**
      * What {@link #upgrade} would activate now, and what is held back. It changes nothing, and any client may call it.
      * It needs all voters, as an upgrade does: it fails with NO_QUORUM if one does not answer, and with WRONG_VERSION
-     * if one runs a release that cannot change.
+     * if one cannot change.
      */
     public CompletableFuture<UpgradePlan> planUpgrade(Duration timeout, UpgradeOption... options) {
         boolean force = List.of(options).contains(UpgradeOption.FORCE);
@@ -617,7 +611,7 @@ public final class ClusterChanges {
     /** The release of {@code node}, and the code that it runs and could run. Any client may call it. */
     public CompletableFuture<NodeVersions> versions(int node, Duration timeout) {
         return askingOne(timeout, () -> client.follower().refresh(node).thenCompose(status -> {
-            String release = Release.of(RequestFailures.shortened(status.getRelease()), status.getChanges());
+            String release = RequestFailures.shortened(status.getRelease());
             return status.getChanges()
                     ? Survey.report(client, node).thenApply(report -> NodeVersions.of(release, report))
                     : CompletableFuture.completedFuture(NodeVersions.unchanging(node, release));

@@ -27,6 +27,7 @@ import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Objection;
 import io.concordat.change.internal.Proposal;
+import io.concordat.change.internal.Release;
 import io.concordat.client.FakeNodes.Arrived;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.client.internal.survey.Survey;
@@ -91,8 +92,8 @@ final class ChangingNodes {
         boolean holdsQueries;
 
         Map<String, String> conditions = Map.of();
-        boolean oldRelease;
-        String release = "";
+        boolean unchanging;
+        String release = Release.NUMBER;
         int revision = 2;
         List<Objection> objections = List.of();
         /** The epoch that it names instead of the true one; then it also answers everything, with false results. */
@@ -248,7 +249,7 @@ final class ChangingNodes {
     }
 
     private long epochOf(int node) {
-        if (node(node).oldRelease) {
+        if (node(node).unchanging) {
             return 0;
         }
         return node(node).claims < 0 ? history.epoch() : node(node).claims;
@@ -269,7 +270,7 @@ final class ChangingNodes {
                                 .getId())
                         .setEpoch(epochOf(what.node()))
                         .setLeader(leader())
-                        .setChanges(!node.oldRelease)
+                        .setChanges(!node.unchanging)
                         .setRelease(node.release)
                         .putAllConditions(node.conditions)
                         .setAppliedIndex(node.applied)
@@ -300,8 +301,8 @@ final class ChangingNodes {
     private void operate(Arrived what, ClientWire.AdminRequest request) throws MalformedException {
         int number = what.node();
         Node node = node(number);
-        if (node.oldRelease) {
-            throw new AssertionError("a node of an old release closes the connection");
+        if (node.unchanging) {
+            throw new AssertionError("a node that cannot change closes the connection");
         }
         answersAreTooLong &= request.getOperation() != NodeOperations.EPOCHS;
         ByteReader in = new ByteReader(what.frame().joinedPayload());
@@ -345,7 +346,14 @@ final class ChangingNodes {
                         groups.put(group.id(), new NodeReport.Progress(present.epoch(), settles, node.applied, "")));
         Abilities code = new Abilities(node.revision, new TreeMap<>(Map.of("counter", node.versions)), new TreeMap<>());
         return new NodeReport(
-                number, node.files.apply(present), 0, code, groups, MemoryReport.NONE, node.objections, 0);
+                number,
+                node.files.apply(present),
+                0,
+                code,
+                groups,
+                new MemoryReport(MemoryReport.UNCHECKED, 0, new TreeMap<>()),
+                node.objections,
+                0);
     }
 
     private void execute(Arrived what, Bundle bundle) throws MalformedException {

@@ -14,6 +14,7 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.Objection;
+import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Revisions;
 import io.concordat.change.internal.Succession;
 import io.concordat.client.internal.survey.Survey;
@@ -306,10 +307,10 @@ class ClusterChangesTest {
     }
 
     @Test
-    void theFirstChangeNamesAnOldReleaseUnlessItIsRemoved() {
-        nodes.node(3).oldRelease = true;
+    void theFirstChangeNamesANodeThatCannotChangeUnlessItIsRemoved() {
+        nodes.node(3).unchanging = true;
 
-        assertFails(changes.upgrade(TIMEOUT), SOON, ErrorCode.WRONG_VERSION, "node 3", "upgrade it first");
+        assertFails(changes.upgrade(TIMEOUT), SOON, ErrorCode.WRONG_VERSION, "node 3", "cannot change");
         assertThat(done(changes.remove(3, TIMEOUT), SOON).epoch()).isEqualTo(1);
     }
 
@@ -461,25 +462,25 @@ class ClusterChangesTest {
 
     @Test
     void aPlanNeedsTheReportOfEveryVoter() {
-        nodes.node(2).oldRelease = true;
-        assertFails(changes.planUpgrade(TIMEOUT), SOON, ErrorCode.WRONG_VERSION, "node 2", "upgrade it first");
+        nodes.node(2).unchanging = true;
+        assertFails(changes.planUpgrade(TIMEOUT), SOON, ErrorCode.WRONG_VERSION, "node 2", "cannot change");
 
         nodes.node(2).silent = true;
         assertFails(changes.planUpgrade(TIMEOUT), TIMEOUT, ErrorCode.NO_QUORUM, "all voters", "node 2");
     }
 
     @Test
-    void theReleaseOfANodeThatReportsNoneFollowsFromWhatItCanDo() {
-        nodes.node(1).oldRelease = true;
-        nodes.node(3).release = "0.4.0";
+    void aNodeNamesItsReleaseAndItsCodeIfItCanChange() {
+        nodes.node(1).unchanging = true;
+        nodes.node(3).release = "0.14.0";
         nodes.node(3).revision = 4;
         nodes.node(3).versions = List.of("1", "2");
 
-        assertThat(done(changes.versions(1, TIMEOUT), SOON)).isEqualTo(new NodeVersions(1, "0.2", 2, 2, List.of()));
-        assertThat(done(changes.versions(2, TIMEOUT), SOON).release()).isEqualTo("0.3");
+        assertThat(done(changes.versions(1, TIMEOUT), SOON))
+                .isEqualTo(new NodeVersions(1, Release.NUMBER, 2, 2, List.of()));
         assertThat(done(changes.versions(3, TIMEOUT), SOON))
                 .isEqualTo(new NodeVersions(
-                        3, "0.4.0", 2, 4, List.of(new CodeVersion("main", "counter", "1", List.of("1", "2")))));
+                        3, "0.14.0", 2, 4, List.of(new CodeVersion("main", "counter", "1", List.of("1", "2")))));
     }
 
     @Test

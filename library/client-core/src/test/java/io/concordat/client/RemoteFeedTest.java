@@ -33,9 +33,6 @@ class RemoteFeedTest {
     }
 
     private Subscription listen() {
-        IntStream.rangeClosed(1, 4)
-                .mapToObj(nodes::node)
-                .forEach(node -> node.release = node.oldRelease ? "" : "0.4.0");
         return new ClientGroup("g", nodes.client(), MOMENT, MOMENT)
                 .listen(0, batch -> seen.add(batch.changes().get(0).command().toUtf8()));
     }
@@ -45,25 +42,6 @@ class RemoteFeedTest {
                 .cause()
                 .isInstanceOf(ClientException.class)
                 .hasMessageContainingAll(reasons);
-    }
-
-    @Test
-    void membersOfAnOlderReleaseAreNamedAndNeverGetTheQuestion() {
-        IntStream.rangeClosed(2, 4).forEach(node -> nodes.node(node).oldRelease = true);
-        Subscription subscription = listen();
-        nodes.run(MOMENT);
-        assertHasFailed(subscription, "WRONG_VERSION", "node 2: it runs release 0.3 or older");
-    }
-
-    @Test
-    void duringAnUpgradeTheNewMembersServeIt() {
-        nodes = new ChangingNodes("raft", 3);
-        IntStream.rangeClosed(1, 2).forEach(node -> nodes.node(node).oldRelease = true);
-        nodes.node(3).changes = page("a");
-        Subscription subscription = listen();
-        nodes.run(Duration.ofSeconds(7));
-        assertThat(seen).containsExactly("a");
-        assertThat(subscription.ended()).isNotDone();
     }
 
     @Test

@@ -109,8 +109,8 @@ public record ConfigKey(String name, Scope scope, Kind kind, String otherwise, l
     }
 
     /**
-     * Checks {@code value}, and returns it in a form that release 0.1 reads. What that release accepts stays as it is,
-     * because its nodes compare the text.
+     * Checks {@code value}, and returns it as files and configurations hold it. The usual spellings stay as they are,
+     * because the fingerprint of a founding covers the text.
      */
     public String portable(String value) {
         check(value);

@@ -225,8 +225,12 @@ class BackupTest {
             Map.of(
                             NodeOperations.SNAPSHOTS,
                             Bytes.wrap(new byte[20]),
-                            NodeOperations.PURGE,
-                            Bytes.wrap(new byte[12]),
+                            NodeOperations.PURGE_STEP,
+                            new ByteWriter(16)
+                                    .u32(NodeOperations.PURGE)
+                                    .u32(0)
+                                    .u64(0)
+                                    .toBytes(),
                             NodeOperations.SNAPSHOT_PIECE,
                             id.encode(new ByteWriter(160).u32(0)).u32(0).toBytes())
                     .forEach((operation, question) -> assertThatThrownBy(() -> Administration.through(ordinary.client())

@@ -1,6 +1,7 @@
 package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.concordat.api.Command;
 import io.concordat.api.KeyedState;
@@ -11,6 +12,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.NodeOperations;
+import io.concordat.change.internal.PurgeReport;
 import io.concordat.change.internal.PurgeState;
 import io.concordat.change.internal.StoredSnapshots;
 import io.concordat.client.Administration;
@@ -153,9 +155,11 @@ class ErasureTest {
     }
 
     private PurgeState purge(long index) {
-        return PurgeState.decode(
-                        ask(NodeOperations.PURGE, new ByteWriter(12).u32(0).u64(index)))
-                .orElseThrow();
+        Bytes answer = ask(
+                NodeOperations.PURGE_STEP,
+                new ByteWriter(16).u32(NodeOperations.PURGE).u32(0).u64(index));
+        return assertDoesNotThrow(() -> ByteReader.all(answer, PurgeReport::decode))
+                .state();
     }
 
     private List<SnapshotId> stored() throws MalformedException {

@@ -124,9 +124,7 @@ public final class PortFlood {
                 new TreeMap<>(),
                 client.key().publicKey(),
                 0,
-                true,
-                false,
-                false,
+                Hello.ABILITIES,
                 Bytes.EMPTY,
                 "");
         List<Channel> channels = new ArrayList<>();

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
  * base of epoch 1 instead.
  *
  * <p>Until the first change the handshake compares the rules. After it the handshake admits every member, so replicas
- * that have run in epoch 0 send each other a {@link Fingerprint} of their rules. Release 0.3 sends none. Thread-safe.
+ * that have run in epoch 0 send each other a {@link Fingerprint} of their rules. Thread-safe.
  */
 public final class FirstEpochPeers {
     private static final Logger LOG = Logs.of(FirstEpochPeers.class);

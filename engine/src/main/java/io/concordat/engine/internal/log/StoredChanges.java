@@ -8,8 +8,9 @@ import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 
 /**
- * Finds changes of the cluster in a write. Release 0.2 cannot read them, so the data format rises before the first one
- * is stored, and no sooner. Every write is searched, so the bundles are not decoded.
+ * Finds changes of the cluster in a write. The data format rises before the first one is stored, and no sooner, because
+ * a member may replace its machine's version only while epoch 0 cannot have ended. Every write is searched, so the
+ * bundles are not decoded.
  */
 final class StoredChanges {
     /** Of a batch: version, kind, index and two times. */

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects a connection that is dead behind a proxy, where the proxy answers the kernel's keep-alive. Both ends send a
- * pulse in every round, and a connection is dead after several rounds of reading without a single byte. Both ends must
- * have announced pulses in their hellos.
+ * pulse in every round, and a connection is dead after several rounds of reading without a single byte.
  *
  * <p>A request would not do as a probe: it can wait behind a long frame, or in a socket that an overloaded node does
  * not read. A pulse needs only the sender's I/O thread, and any bytes that delay it count in its place. Rounds are

@@ -50,7 +50,7 @@ public final class Announcements implements AutoCloseable {
                 .min(Comparator.comparingLong(announced -> System.nanoTime() - announced.last));
     }
 
-    /** A member that names no address, as those of release 0.3, is assumed to listen where it dials from. */
+    /** A member that names no address is assumed to listen where it dials from. */
     public static Optional<InetAddress> addressOf(Channel channel, Hello theirs) {
         if (!(channel.remoteAddress() instanceof InetSocketAddress remote)) {
             return Optional.empty();

@@ -4,7 +4,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Causes;
-import io.concordat.net.internal.legacy.OldReleases;
 import io.concordat.net.internal.socket.IoLoops;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Enrolment;
@@ -89,10 +88,7 @@ public final class ClientHandshake extends ChannelInboundHandlerAdapter {
             return;
         }
         if (frame.kind() == Frame.Kind.REJECT) {
-            RejectReason refusal = RejectReason.decode(frame.header());
-            // After epoch 0, only an old release compares configurations.
-            boolean old = refusal.code() == ErrorCode.WRONG_CONFIGURATION && ours.epoch() > 0;
-            fail(ctx, old ? OldReleases.node(ours.toNode(), ours.epoch()) : refusal);
+            fail(ctx, RejectReason.decode(frame.header()));
             return;
         }
         Hello theirs = Hello.decode(frame);

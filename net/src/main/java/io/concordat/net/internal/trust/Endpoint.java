@@ -1,16 +1,18 @@
 package io.concordat.net.internal.trust;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Release;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
+import io.concordat.net.NettyTransport;
 import io.concordat.net.SettingValues;
 import io.concordat.net.TlsIdentity;
 import io.concordat.net.WireCounters;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
-import io.concordat.net.internal.legacy.OldReleases;
 import io.concordat.net.internal.tls.CertifiedHandshake;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.net.internal.trust.Hello.RejectReason;
@@ -22,6 +24,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -30,6 +33,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,13 +50,15 @@ public record Endpoint(
         SortedMap<String, String> configuration,
         CurrentEpoch current,
         WireCounters counters,
-        SettingValues values) {
+        SettingValues values,
+        OlderReleases older) {
     /** From the connection's first byte, TLS included, to the other side's hello. */
     public static final long HELLO_MILLIS = 5_000;
 
     /** The same between members. On a busy machine a new JVM needs longer, and beginning again would cost more. */
     public static final long MEMBER_HELLO_MILLIS = 30_000;
 
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
     private static final int CLIENT_TRUSTED_BYTES = 64 << 10;
 
     public Limits limits() {
@@ -68,14 +75,15 @@ public record Endpoint(
 
     /** Why the other side cannot work with this one, whatever its key; null if it can. */
     public @Nullable RejectReason mismatch(Hello theirs) {
-        if (comparesSettings(theirs)) {
+        RejectReason foreign = theirs.foreign(cluster);
+        RejectReason refusal = foreign == null ? tooOld(theirs) : foreign;
+        if (refusal == null && comparesSettings(theirs)) {
             // A client without a configuration accepts that of the node.
             boolean unknown = self == 0 && configuration.isEmpty();
             return theirs.mismatch(
                     cluster, unknown ? theirs.configuration() : configurationLike(theirs.configuration()));
         }
-        RejectReason foreign = theirs.foreign(cluster);
-        return foreign == null ? tooOld(theirs, enrolment()) : foreign;
+        return refusal;
     }
 
     /** After the first change the files decide nothing, and a node may no longer have the machines of epoch 0. */
@@ -84,15 +92,22 @@ public record Endpoint(
         return history == null || (history.epoch() == 0 && theirs.epoch() == 0);
     }
 
-    /** Why the other side's release cannot take part in the newest epoch; null if it can. */
-    public static @Nullable RejectReason tooOld(Hello theirs, Enrolment enrolment) {
-        EpochHistory history = enrolment.history();
-        if (theirs.followsEpochs() || history == null || history.epoch() == 0) {
-            return null;
+    /** Why the other side's release cannot work with this one; null if it can. */
+    public @Nullable RejectReason tooOld(Hello theirs) {
+        Enrolment enrolment = enrolment();
+        // A member that is behind must be able to learn that the cluster has a later revision.
+        boolean decides = self != 0 && theirs.epoch() <= enrolment.epoch();
+        return older.refusal(theirs, decides ? revision(enrolment.history()) : Revisions.NEWEST);
+    }
+
+    /** The newest one if this side does not know it. */
+    private int revision(@Nullable EpochHistory history) {
+        if (history != null && history.epoch() > 0) {
+            Configuration newest = history.configuration();
+            return newest == null ? Revisions.NEWEST : newest.revision();
         }
-        return theirs.role() == ConnectionRole.PEER
-                ? OldReleases.node(theirs.node(), history.epoch())
-                : OldReleases.client(theirs.configuration(), history.roster(), history.epoch());
+        Matcher first = NUMBER.matcher(configuration.getOrDefault(NettyTransport.ENGINE, ""));
+        return first.lookingAt() ? Integer.parseInt(first.group()) : Revisions.NEWEST;
     }
 
     /** Our configuration, with each setting written as in {@code theirs} where both mean the same. */
@@ -116,12 +131,10 @@ public record Endpoint(
                 lane,
                 attempt,
                 facts,
-                enrolment.epoch() == 0 ? configuration : OldReleases.refusedConfiguration(enrolment.epoch()),
+                enrolment.epoch() == 0 ? configuration : Collections.emptySortedMap(),
                 current.publicKey(),
                 enrolment.epoch(),
-                enrolment.history() != null,
-                self != 0,
-                true,
+                Hello.ABILITIES,
                 Bytes.EMPTY,
                 Release.NUMBER);
     }

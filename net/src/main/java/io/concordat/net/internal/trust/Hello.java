@@ -31,9 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param configuration the agreed configuration by key; empty if the sender is a client without it
  * @param key the public key that the sender claims; used only in an insecure cluster
  * @param epoch the newest one of the sender
- * @param followsEpochs false for an old release
- * @param readsLinks whether the sender wants to hear to which nodes the receiver is connected; false before release 0.4
- * @param pulses whether the sender exchanges the pulses of {@code Liveness}; false before release 0.10
+ * @param abilities one bit each, see {@link #ABILITIES}
  * @param address the IP address at which a node that dials listens; empty if it has not said so
  * @param release that of the sender, such as {@code 0.15.0}; empty before release 0.15
  */
@@ -50,16 +48,16 @@ public record Hello(
         SortedMap<String, String> configuration,
         Bytes key,
         long epoch,
-        boolean followsEpochs,
-        boolean readsLinks,
-        boolean pulses,
+        int abilities,
         Bytes address,
         String release) {
     static final int MIN_VERSION = 1;
     static final int MAX_VERSION = 1;
-    private static final int FOLLOWS_EPOCHS = 1;
-    private static final int READS_LINKS = 2;
-    private static final int PULSES = 4;
+    /** Every side sends all three bits, because release 0.14 takes a side that lacks one for an early release. */
+    public static final int ABILITIES = 7;
+    /** The last ability, which release 0.10 has added. */
+    static final int PULSES = 4;
+
     private static final int MAX_KEYS = 128;
     private static final Pattern KEY = Pattern.compile("[a-z0-9.-]{1,64}");
     private static final Pattern VALUE = Pattern.compile("[ -~]{0,64}");
@@ -86,8 +84,7 @@ public record Hello(
                 .putAllConfiguration(configuration)
                 .setKey(Protobuf.string(key))
                 .setEpoch(epoch)
-                .setAbilities(
-                        (followsEpochs ? FOLLOWS_EPOCHS : 0) | (readsLinks ? READS_LINKS : 0) | (pulses ? PULSES : 0))
+                .setAbilities(abilities)
                 .setAddress(Protobuf.string(address))
                 .setRelease(release));
         return Frame.of(Frame.Kind.HELLO, 0, header, Bytes.EMPTY);
@@ -121,19 +118,13 @@ public record Hello(
                 configuration(wire.getConfigurationMap()),
                 Protobuf.bytes(wire.getKey()),
                 wire.getEpoch(),
-                (wire.getAbilities() & FOLLOWS_EPOCHS) != 0,
-                (wire.getAbilities() & READS_LINKS) != 0,
-                (wire.getAbilities() & PULSES) != 0,
+                wire.getAbilities(),
                 Protobuf.bytes(wire.getAddress()),
                 wire.getRelease());
     }
 
     public Hello inEpoch(long other) {
         return with(configuration, other, address);
-    }
-
-    public Hello withConfiguration(SortedMap<String, String> other) {
-        return with(other, epoch, address);
     }
 
     public Hello from(Bytes listening) {
@@ -154,9 +145,7 @@ public record Hello(
                 agreed,
                 key,
                 newest,
-                followsEpochs,
-                readsLinks,
-                pulses,
+                abilities,
                 listening,
                 release);
     }

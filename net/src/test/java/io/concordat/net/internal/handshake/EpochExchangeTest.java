@@ -18,6 +18,7 @@ import io.concordat.net.internal.handshake.EpochHandshake.Outcome;
 import io.concordat.net.internal.socket.IoLoops;
 import io.concordat.net.internal.trust.CurrentEpoch;
 import io.concordat.net.internal.trust.Endpoint;
+import io.concordat.net.internal.trust.OlderReleases;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetSocketAddress;
@@ -95,7 +96,13 @@ class EpochExchangeTest {
         CurrentEpoch current = new CurrentEpoch(0, Set.of(), cluster.first.security(key), Limits.DEFAULTS);
         current.follow(cluster.at(0), Limits.DEFAULTS);
         return new Endpoint(
-                0, TestCluster.CLUSTER, TestCluster.AGREED, current, new WireCounters(), SettingValues.AS_TEXT);
+                0,
+                TestCluster.CLUSTER,
+                TestCluster.AGREED,
+                current,
+                new WireCounters(),
+                SettingValues.AS_TEXT,
+                new OlderReleases());
     }
 
     private static Outcome visit(ChangingCluster cluster, Ed25519Key key, InetSocketAddress port) throws Exception {

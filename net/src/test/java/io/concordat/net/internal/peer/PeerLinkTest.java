@@ -117,9 +117,7 @@ class PeerLinkTest {
                 TestCluster.AGREED,
                 key,
                 0,
-                false,
-                false,
-                false,
+                Hello.ABILITIES,
                 Bytes.EMPTY,
                 "");
         return probe.dial(cluster.peerAddress(2), null, hello);

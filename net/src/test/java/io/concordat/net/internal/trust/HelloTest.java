@@ -43,9 +43,7 @@ class HelloTest {
             AGREED,
             Bytes.wrap(new byte[32]),
             9,
-            true,
-            true,
-            true,
+            Hello.ABILITIES,
             Bytes.fromHex("0a000001"),
             "0.15.0");
 

@@ -142,7 +142,7 @@ public final class ChangeConsent {
             throw new StartRefused(
                     ErrorCode.NOT_READY,
                     "it needs " + Threshold.of(present.settings()) + " approvals, so others must repeat theirs,"
-                            + " with release 0.7 or later; since its start it has got those of "
+                            + "; since its start it has got those of "
                             + ConfigurationFacts.names(approvers));
         }
         return approvers;

@@ -76,7 +76,7 @@ public final class EpochExchange {
         return informant;
     }
 
-    /** Only after a first change: earlier releases do not know the message. */
+    /** Only after a first change. */
     public void announce(long now) {
         if (announcedAt == null || now - announcedAt >= ANNOUNCE_NANOS) {
             announcedAt = now;

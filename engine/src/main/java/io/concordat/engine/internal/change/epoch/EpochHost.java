@@ -101,7 +101,7 @@ public interface EpochHost {
         return new MemoryReport(MemoryReport.UNCHECKED, 0, groups);
     }
 
-    /** Called before the node stores a change or an epoch, which release 0.2 cannot read. Idempotent. */
+    /** Called before the node stores a change or an epoch: from then on, epoch 0 may have ended. Idempotent. */
     default void raiseFormat() throws IOException {}
 
     /** See {@code NodeOperations.NEW_KEY}. The private key is durable when it returns. */

@@ -37,7 +37,7 @@ final class RollForwardChoice {
     /** Only a new snapshot is worth another roll-forward. */
     private boolean failed;
 
-    /** A roll-forward has failed after a transfer, as it does if all sources run release 0.12. */
+    /** A roll-forward has failed after a transfer, for example because no source has kept the ended epochs. */
     private boolean wastedTransfer;
 
     /** Doubles whenever a source exceeds it, so that a store arrives even if all are slow. */

@@ -40,7 +40,7 @@ final class RelayAnswers {
         return page;
     }
 
-    /** The next round of fingerprints may be a second away. Releases before 0.12 ignore the request. */
+    /** The next round of fingerprints may be a second away. */
     private void askVoters(long index) {
         Fingerprint wanted = new Fingerprint(Fingerprint.KEYED_WANTED, index, 0);
         loops.protocol.execute(() -> divergence.voters().forEach(voter -> peers.send(voter, wanted)));

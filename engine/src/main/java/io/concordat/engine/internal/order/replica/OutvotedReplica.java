@@ -35,7 +35,7 @@ final class OutvotedReplica {
      * log may be the longest of those that run, and then no other member can be elected.
      */
     private static final int LEADERLESS_ROUNDS = 10;
-    /** After so many rounds without equal hashes, the state is replaced. Release 0.4 sends none on request. */
+    /** After so many rounds without equal hashes, the state is replaced. */
     private static final int UNPROVED_ROUNDS = 5;
 
     private final ReplicaEpoch epoch;

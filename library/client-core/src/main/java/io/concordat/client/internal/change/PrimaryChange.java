@@ -154,10 +154,7 @@ public final class PrimaryChange {
         } else if (voters().size() - refusals.size() < needed) {
             fail(
                     ErrorCode.TRANSFER_FAILED,
-                    "nodes " + refusals.keySet() + " refuse to replace the primary; "
-                            + (failure.error() == ErrorCode.TRANSFER_FAILED
-                                    ? failure.message()
-                                    : needed + " voters must run release 0.5 or later"));
+                    "nodes " + refusals.keySet() + " refuse to replace the primary; " + failure.message());
         }
     }
 

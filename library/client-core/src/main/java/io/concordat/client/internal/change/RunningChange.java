@@ -189,7 +189,7 @@ public final class RunningChange {
 
     private void round() {
         if (!result.isDone()) {
-            // In epoch 0 a slow member may be one of an old release, which must not be overlooked.
+            // In epoch 0 a slow member may have other files, which must not be overlooked.
             long wait = client.epoch() == 0 ? Math.max(grace, 3 * FIRST_GRACE_NANOS) : grace;
             then(Survey.take(client, wait, concerned::contains), this::plan);
         }

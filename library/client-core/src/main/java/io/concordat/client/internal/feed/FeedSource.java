@@ -41,8 +41,8 @@ final class FeedSource {
     private long askedAt;
     private long pausedUntil;
     private int failures;
-    /** Whether the node is known to take the question. An older one would close the connection, which others share. */
-    private boolean understands;
+    /** Until the node has answered, it is asked for its status. A lost question for changes is noticed far later. */
+    private boolean reachable;
     /** Whether its last page has ended before the listener's first index. Then its status is asked for next. */
     private boolean executedTooLittle;
 
@@ -92,11 +92,11 @@ final class FeedSource {
 
     void ask(FeedPosition from, Consumer<FeedPage> received) {
         int group = context.setup.group();
-        if (!understands || executedTooLittle) {
+        if (!reachable || executedTooLittle) {
             // This index is never reached, so the node does not hash its state.
             send(id -> Messages.status(group, id, Long.MAX_VALUE, 0), 0, answer -> {
                 StatusReply status = ((Answer.StatusAnswer) answer).status();
-                checkRelease(status);
+                reachable = true;
                 checkLog(status);
             });
             return;
@@ -121,23 +121,11 @@ final class FeedSource {
             if (failure == null) {
                 then.accept(answer);
             } else {
-                // The next connection may lead to another release.
-                understands = false;
+                reachable = false;
                 failed(RequestFailures.of(failure));
             }
             changed.run();
         });
-    }
-
-    /** Nodes name their release since 0.4, which is also the first that serves changes. */
-    private void checkRelease(StatusReply status) {
-        understands = !status.getRelease().isEmpty();
-        if (!understands) {
-            failed(new ClientException(
-                    ErrorCode.WRONG_VERSION,
-                    "it runs release 0.3 or older, which cannot send changes to clients; install 0.4 or later on the"
-                            + " members"));
-        }
     }
 
     /**
@@ -146,7 +134,6 @@ final class FeedSource {
      */
     private void checkLog(StatusReply status) {
         lacksFirstIndex = executedTooLittle
-                && status.getReadyKnown()
                 && status.getConditionsCount() == 0
                 && Math.max(status.getLastIndex(), status.getCommitIndex()) < afterIndex;
         executedTooLittle = false;

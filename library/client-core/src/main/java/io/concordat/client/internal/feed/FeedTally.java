@@ -92,7 +92,7 @@ final class FeedTally {
         return liars + 1;
     }
 
-    /** These voters send no changes however long the listener waits, as those of release 0.3. */
+    /** These voters send no changes however long the listener waits. */
     void refusedBy(Set<Integer> nodes) {
         refusing = nodes;
     }

@@ -101,7 +101,7 @@ public final class Messages {
         return frame(Frame.Kind.STATUS, group, header.setAtIndex(atIndex).setWaitMillis(waitMillis), Bytes.EMPTY);
     }
 
-    /** A node of release 0.4 or older ignores both flags. It sends its whole status, without a state hash. */
+    /** Asks for the brief status. */
     public static Frame whoLeads(int group, long id, boolean wakes) {
         ClientWire.StatusRequest.Builder header =
                 ClientWire.StatusRequest.newBuilder().setId(id).setAtIndex(Long.MAX_VALUE);
@@ -335,7 +335,7 @@ public final class Messages {
         }
 
         private static int share(ClientWire.Replies in) {
-            // Members of release 0.5 name no share, and set no limit.
+            // An answer without a share sets no limit.
             int commands = in.hasShare() && in.getShare() >= 0 ? in.getShare() : Integer.MAX_VALUE;
             return commands > 0 ? commands : -Math.max(0, in.getBacklogMillis());
         }

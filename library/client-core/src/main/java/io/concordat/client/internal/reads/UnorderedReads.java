@@ -130,7 +130,7 @@ public final class UnorderedReads {
         if (served) {
             absent.remove(voter);
         } else if (answer.failure().error() == ErrorCode.NOT_LEADER) {
-            // It recovers, runs without TLS, or is of an older release.
+            // It recovers, or runs without TLS.
             absent.add(voter);
         }
         Read read = open.get(answer.id());

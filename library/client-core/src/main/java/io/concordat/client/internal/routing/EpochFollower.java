@@ -80,8 +80,8 @@ public final class EpochFollower {
     }
 
     /**
-     * Learns what {@code node} can prove, and completes with its status. The status comes first, because a node of an
-     * older release closes the connection when it is asked for epochs.
+     * Learns what {@code node} can prove, and completes with its status. The status comes first, because a node that
+     * cannot change closes the connection when it is asked for epochs.
      */
     public CompletableFuture<StatusReply> refresh(int node) {
         return nodes.status(node)

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * What the members report at one moment.
  *
  * @param history the epochs that were known when they were asked
- * @param failures of the members without a report; WRONG_VERSION for a release that cannot change
+ * @param failures of the members without a report; WRONG_VERSION for one that cannot change
  */
 public record Survey(
         EpochHistory history, SortedMap<Integer, NodeReport> reports, SortedMap<Integer, ClientException> failures) {
@@ -81,7 +81,8 @@ public record Survey(
         return changes.thenCompose(can -> {
                     if (!can) {
                         throw new ClientException(
-                                ErrorCode.WRONG_VERSION, "it runs a release that cannot change; upgrade it first");
+                                ErrorCode.WRONG_VERSION,
+                                "its configuration cannot change, because it runs a protocol that is not built in");
                     }
                     return client.operation(node, NodeOperations.REPORT, Bytes.EMPTY);
                 })

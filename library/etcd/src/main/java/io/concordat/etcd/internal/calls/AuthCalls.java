@@ -214,7 +214,7 @@ public final class AuthCalls {
                         FAILED_PRECONDITION,
                         "concordat: users and roles need engine revision " + Revisions.ETCD_USERS
                                 + ", and the cluster runs " + revision
-                                + ". Run `concordat upgrade` when all members have release 0.4 or later");
+                                + ". Run `concordat upgrade` first");
             }
             return view;
         });

@@ -187,7 +187,7 @@ public final class EpochFiles {
         return in.nodes().stream().filter(entry -> entry.node() == node).findFirst();
     }
 
-    /** From now on, earlier releases refuse the directory. Synced when it returns. */
+    /** Records that epoch 0 may have ended, and what it was. Synced when it returns. */
     public synchronized void raiseFormat(DataDirectory directory) throws IOException {
         if (!raised) {
             directory.markChanging();

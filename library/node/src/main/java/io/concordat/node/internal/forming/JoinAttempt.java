@@ -258,12 +258,6 @@ public final class JoinAttempt {
             if (cause.code() != ErrorCode.WRONG_IDENTITY || Advice.isIn(String.valueOf(cause.getMessage()))) {
                 return cause;
             }
-            if (String.valueOf(cause.getMessage()).contains(Invitation.ONLY)) {
-                return new ClientException(
-                        ErrorCode.WRONG_VERSION,
-                        "members before release 0.7 cannot pass the rights of a token on to node " + node
-                                + ". Upgrade them, or join with the line of `concordat prepare`");
-            }
             // The clocks of the members decide, and this one may differ.
             String why = String.valueOf(cause.getMessage()).contains(Invitation.EXPIRED)
                     ? Invitation.EXPIRED + token.expires()

@@ -4,7 +4,6 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Invitation;
 import io.concordat.client.ClientException;
-import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
@@ -76,15 +75,10 @@ public final class SelfPromotion implements AutoCloseable {
                         return;
                     }
                     if (!said.equals(e.code().name()) && !Thread.currentThread().isInterrupted()) {
-                        // Members of release 0.3 do not let a successor remove its predecessor.
                         LOG.info(
-                                "Node {} is not a voter yet, and will try again to promote itself: {}{}",
+                                "Node {} is not a voter yet, and will try again to promote itself: {}",
                                 invitation.node(),
-                                e.getMessage(),
-                                e.code() == ErrorCode.WRONG_IDENTITY
-                                        ? ". An administrator can run `concordat member promote " + invitation.node()
-                                                + "`"
-                                        : "");
+                                e.getMessage());
                     }
                     said = e.code().name();
                     TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);

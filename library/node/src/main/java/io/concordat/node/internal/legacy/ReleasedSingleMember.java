@@ -29,8 +29,7 @@ import java.util.TreeMap;
 
 /**
  * A group of one of an earlier release began its logs in epoch 1. So the member certifies that epoch 0 has ended
- * without an entry, and no entry is rewritten. The directory is converted only when it must change; until then the
- * earlier release can open it.
+ * without an entry, and no entry is rewritten. The first start converts the directory.
  */
 public final class ReleasedSingleMember {
     private static final int ADMIN_LINE = 5;

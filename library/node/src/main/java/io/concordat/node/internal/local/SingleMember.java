@@ -78,7 +78,7 @@ public final class SingleMember {
     public LocalMember start(@Nullable HostAddress address) throws IOException, StartRefused {
         LocalMember member = open();
         try {
-            if (!member.local.changes() && (address != null || differs(member, null))) {
+            if (!member.local.changes()) {
                 member.close();
                 ReleasedSingleMember.convert(
                         Objects.requireNonNull(home), member.local.cluster(), member.newest(), member.history());

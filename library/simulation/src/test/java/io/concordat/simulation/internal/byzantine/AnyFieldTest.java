@@ -17,6 +17,7 @@ import io.concordat.change.internal.Proposal;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
 import io.concordat.memory.internal.GroupUse;
+import io.concordat.memory.internal.MemoryReport;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.pbft.PbftMessage.Fetch;
 import io.concordat.pbft.PbftMessage.Forward;
@@ -98,7 +99,10 @@ class AnyFieldTest {
                 CONFIGURATION,
                 0,
                 new Abilities(2, new TreeMap<>(), new TreeMap<>()),
-                new TreeMap<>(Map.of(0, new NodeReport.Progress(1, false, 7, ""))));
+                new TreeMap<>(Map.of(0, new NodeReport.Progress(1, false, 7, ""))),
+                new MemoryReport(0, 0, new TreeMap<>()),
+                List.of(),
+                0);
         Framed correct = FrameAttacks.read(Frame.of(Frame.Kind.ADMIN_REPLY, 0, Bytes.EMPTY, report.encode()));
 
         Frame changed = FrameAttacks.write((Framed) changed(correct, "AdminReply.payload.groups.value.settled", true));
