@@ -74,8 +74,6 @@ module io.concordat.core {
             io.concordat.simulation;
     exports io.concordat.protocol.internal to
             io.concordat.engine,
-            io.concordat.pbft,
-            io.concordat.raft,
             io.concordat.simulation;
     exports io.concordat.runtime.internal to
             io.concordat.client,

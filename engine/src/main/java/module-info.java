@@ -1,28 +1,34 @@
 /** Runs a protocol and a state machine on a disk and a transport. */
 @SuppressWarnings("module") // the modules after "to" are built later
 module io.concordat.engine {
-    requires transitive io.concordat.core;
+    requires io.concordat.core;
     requires com.google.protobuf;
     requires java.management;
     requires org.slf4j;
 
-    exports io.concordat.engine;
-    exports io.concordat.engine.internal.log.disk to
-            io.concordat.node,
-            io.concordat.simulation,
-            io.concordat.storage;
-    exports io.concordat.engine.internal.order.clocks to
-            io.concordat.simulation;
-    exports io.concordat.engine.internal.execution.diagnosis to
+    exports io.concordat.engine to
             io.concordat.node,
             io.concordat.simulation;
     exports io.concordat.engine.internal.change.epoch to
             io.concordat.node,
-            io.concordat.simulation,
-            io.concordat.storage;
+            io.concordat.simulation;
     exports io.concordat.engine.internal.execution to
-            io.concordat.simulation,
+            io.concordat.node,
+            io.concordat.simulation;
+    exports io.concordat.engine.internal.execution.diagnosis to
+            io.concordat.node,
+            io.concordat.simulation;
+    exports io.concordat.engine.internal.execution.feed to
+            io.concordat.node,
+            io.concordat.simulation;
+    exports io.concordat.engine.internal.execution.usage to
             io.concordat.node;
+    exports io.concordat.engine.internal.host to
+            io.concordat.node,
+            io.concordat.simulation;
+    exports io.concordat.engine.internal.host.restore to
+            io.concordat.node,
+            io.concordat.simulation;
     exports io.concordat.engine.internal.legacy to
             io.concordat.node,
             io.concordat.simulation,
@@ -31,8 +37,11 @@ module io.concordat.engine {
             io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;
-    exports io.concordat.engine.internal.host.restore to
+    exports io.concordat.engine.internal.log.disk to
             io.concordat.node,
+            io.concordat.simulation,
+            io.concordat.storage;
+    exports io.concordat.engine.internal.order.clocks to
             io.concordat.simulation;
     exports io.concordat.engine.internal.state.snapshot to
             io.concordat.node,
@@ -42,6 +51,4 @@ module io.concordat.engine {
             io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;
-    exports io.concordat.engine.internal.execution.usage to
-            io.concordat.node;
 }

@@ -52,7 +52,7 @@ class DocumentationTest {
 
     @Test
     void aModuleCannotImportAnInternalPackage() throws IOException {
-        assertThat(errorsAsModule("import io.concordat.engine.ReplicaHost;", "io.concordat.engine"))
+        assertThat(errorsAsModule("import io.concordat.api.Node;", "io.concordat.core"))
                 .isEmpty();
         assertThat(errorsAsModule("import io.concordat.engine.internal.log.RecordLog;", "io.concordat.engine"))
                 .contains("not.exported");

@@ -8,16 +8,10 @@ module io.concordat.services {
     exports io.concordat.services.counter;
     exports io.concordat.services.limiter;
     exports io.concordat.services.lock;
-    exports io.concordat.services.counter.state to
-            io.concordat.simulation;
     exports io.concordat.services.internal to
             io.concordat.etcd;
     exports io.concordat.services.limiter.internal to
             io.concordat.etcd,
-            io.concordat.simulation;
-    exports io.concordat.services.limiter.state to
-            io.concordat.simulation;
-    exports io.concordat.services.lock.state to
             io.concordat.simulation;
 
     uses io.concordat.api.ServiceProvider;

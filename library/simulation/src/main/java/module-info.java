@@ -1,7 +1,7 @@
 /** Tests state machines and protocols under simulated faults. */
 module io.concordat.simulation {
     requires transitive io.concordat.client;
-    requires transitive io.concordat.engine;
+    requires io.concordat.engine;
     requires transitive io.concordat.pbft;
     requires transitive io.concordat.raft;
     requires io.concordat.services;

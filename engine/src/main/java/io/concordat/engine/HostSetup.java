@@ -11,6 +11,7 @@ import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.internal.execution.EpochRules;
 import io.concordat.engine.internal.execution.ExecutionTerms;
+import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import io.concordat.engine.internal.execution.usage.NodeUsage;
 import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.log.disk.Disk;

@@ -1,8 +1,4 @@
-/**
- * Runs the replicas of a node. {@link io.concordat.engine.ReplicaHost#start} takes a {@link
- * io.concordat.engine.HostSetup}: groups, protocol, disk, transport and runtime. Production and simulator start nodes
- * in the same way.
- */
+/** The setup from which a node's replicas start. Production and simulator pass it to the same {@code ReplicaHost}. */
 @NullMarked
 package io.concordat.engine;
 

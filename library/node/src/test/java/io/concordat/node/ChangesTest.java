@@ -7,7 +7,7 @@ import io.concordat.Concordat;
 import io.concordat.api.Changes;
 import io.concordat.api.Node;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.concordat.api.TypedGroup;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import io.concordat.node.internal.member.HostedNode;
 import java.lang.ref.WeakReference;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.Administration;
 import io.concordat.client.ClientSession;
-import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.internal.host.ReplicaHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.internal.host.ReplicaHost;
 import io.concordat.simulation.CrowdedCluster.Member;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.concordat.engine.internal.execution;
 import io.concordat.api.Changes;
 import io.concordat.api.Changes.Change;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

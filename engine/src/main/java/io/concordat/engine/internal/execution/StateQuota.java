@@ -6,7 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.GroupLimits;
-import io.concordat.engine.internal.legacy.FlatUses;
+import io.concordat.engine.internal.legacy.formats.FlatUses;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
 import io.concordat.memory.internal.GroupUse;

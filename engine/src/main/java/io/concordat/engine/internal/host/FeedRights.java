@@ -6,8 +6,8 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.context.EnrolledKeys;
 import io.concordat.engine.internal.execution.GroupRights;
+import io.concordat.engine.internal.order.peers.EnrolledKeys;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which keys may follow the changes of a group, in one epoch. Thread-safe. */

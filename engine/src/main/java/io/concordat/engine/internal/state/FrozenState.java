@@ -3,7 +3,6 @@ package io.concordat.engine.internal.state;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.engine.internal.legacy.BucketState;
 
 /**
  * The state as it stood at one moment: a {@link TreeState}, or before engine revision 3 a {@link BucketState}. A write

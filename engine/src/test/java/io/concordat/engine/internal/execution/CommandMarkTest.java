@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.batch.Bundle;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.engine.internal.context.ExecutedRuns;
-import io.concordat.engine.internal.context.RecentEntries;
 import io.concordat.engine.internal.execution.BundleResult.Origin;
 import io.concordat.engine.internal.legacy.OldEpochRules;
 import org.junit.jupiter.api.Test;

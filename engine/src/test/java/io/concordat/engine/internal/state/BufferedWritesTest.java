@@ -6,8 +6,6 @@ import io.concordat.api.KeyRange;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.engine.internal.legacy.BucketState;
-import io.concordat.engine.internal.legacy.CrcFingerprints;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;

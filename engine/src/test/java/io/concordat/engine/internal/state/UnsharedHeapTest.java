@@ -3,7 +3,6 @@ package io.concordat.engine.internal.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.legacy.BucketState;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Random;

@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.change.group;
 
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.context.GroupHealth;
+import io.concordat.engine.internal.execution.health.GroupHealth;
 import io.concordat.engine.internal.order.replica.Replica;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;

@@ -14,7 +14,7 @@ import io.concordat.engine.internal.change.epoch.EpochExchange;
 import io.concordat.engine.internal.change.epoch.EpochLinks;
 import io.concordat.engine.internal.change.epoch.EpochMessage;
 import io.concordat.engine.internal.change.epoch.HandoverSignatures;
-import io.concordat.engine.internal.context.NodeCrypto;
+import io.concordat.engine.internal.order.peers.NodeCrypto;
 import io.concordat.engine.internal.order.replica.Replica;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

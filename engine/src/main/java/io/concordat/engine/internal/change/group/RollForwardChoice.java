@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.change.group;
 
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.engine.internal.context.GroupLoops;
-import io.concordat.engine.internal.context.GroupStorage;
+import io.concordat.engine.internal.change.kept.GroupStorage;
+import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.engine.internal.order.replica.Replica;
 import io.concordat.engine.internal.state.snapshot.StoreTransfer;
 import io.concordat.runtime.internal.Logs;

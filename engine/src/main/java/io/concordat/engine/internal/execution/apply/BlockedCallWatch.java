@@ -1,10 +1,10 @@
 package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.api.Condition;
-import io.concordat.engine.internal.context.GroupHealth;
-import io.concordat.engine.internal.context.GroupLoops;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineCalls.Call;
+import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.runtime.internal.Logs;
 import java.util.List;
 import java.util.Set;

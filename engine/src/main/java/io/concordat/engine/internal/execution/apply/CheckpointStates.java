@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.engine.internal.context.StateStanding;
-import io.concordat.engine.internal.context.Trust.Replay;
-import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.FrozenGroup;
+import io.concordat.engine.internal.execution.health.StateStanding;
+import io.concordat.engine.internal.execution.health.Trust.Replay;
+import io.concordat.engine.internal.execution.health.Trust.Use;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -2,8 +2,8 @@ package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.context.RecentEntries;
 import io.concordat.engine.internal.execution.BundleResult;
+import io.concordat.engine.internal.execution.RecentEntries;
 
 /**
  * How far the most recently used sessions have come, so that only late copies of commands are taken to the applying

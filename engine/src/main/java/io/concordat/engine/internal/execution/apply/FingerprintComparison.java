@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.engine.internal.context.Outvoted;
+import io.concordat.engine.internal.execution.health.Outvoted;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.engine.internal.context.NodeBuffers;
-import io.concordat.engine.internal.context.NodeShares;
-import io.concordat.engine.internal.context.ReplicaEpoch;
+import io.concordat.engine.internal.change.start.ReplicaEpoch;
+import io.concordat.engine.internal.order.intake.NodeBuffers;
+import io.concordat.engine.internal.order.intake.NodeShares;
 
 /** The heap in which a group's snapshots and readers may keep values that commands have replaced. Thread-safe. */
 final class FrozenRoom {

@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.engine.internal.context.InlineTime;
+import io.concordat.engine.internal.order.loops.InlineTime;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.function.BooleanSupplier;

@@ -1,10 +1,10 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.engine.internal.context.GroupCounters;
-import io.concordat.engine.internal.context.GroupLoops;
-import io.concordat.engine.internal.context.ReplicaEpoch;
+import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.health.GroupCounters;
 import io.concordat.engine.internal.execution.usage.GroupUsage;
+import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;

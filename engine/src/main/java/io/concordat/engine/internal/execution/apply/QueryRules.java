@@ -1,14 +1,14 @@
 package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.context.ClientFrames;
-import io.concordat.engine.internal.context.ReplicaEpoch;
-import io.concordat.engine.internal.context.StateStanding;
-import io.concordat.engine.internal.context.Trust.Use;
+import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.health.StateStanding;
+import io.concordat.engine.internal.execution.health.Trust.Use;
 import io.concordat.engine.internal.execution.usage.CallBooking;
 import io.concordat.engine.internal.execution.usage.TimedCall;
+import io.concordat.engine.internal.order.intake.ClientFrames;
 import io.concordat.engine.internal.order.intake.PendingReads.Read;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Clock;

@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.engine.internal.context.GroupLoops;
-import io.concordat.engine.internal.context.PeerOutput;
 import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.order.loops.GroupLoops;
+import io.concordat.engine.internal.order.peers.PeerOutput;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
 import io.concordat.runtime.internal.OutboxPage;
 import io.concordat.runtime.internal.OutboxRead;

@@ -2,9 +2,9 @@ package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.context.EndedState;
-import io.concordat.engine.internal.context.GroupStorage;
-import io.concordat.engine.internal.context.ReplicaEpoch;
+import io.concordat.engine.internal.change.kept.GroupStorage;
+import io.concordat.engine.internal.change.start.EndedState;
+import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.ChangeJudge;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;

@@ -1,10 +1,10 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.engine.internal.context.StateStanding;
-import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
+import io.concordat.engine.internal.execution.health.StateStanding;
+import io.concordat.engine.internal.execution.health.Trust.Use;
 import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
 import io.concordat.runtime.HostRuntime.Clock;

@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.execution.apply;
 
-import io.concordat.engine.internal.context.GroupHealth;
-import io.concordat.engine.internal.context.GroupLoops;
 import io.concordat.engine.internal.execution.MachineCalls;
+import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;

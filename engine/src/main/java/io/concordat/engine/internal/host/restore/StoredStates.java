@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.host.restore;
 
 import io.concordat.api.View;
-import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.execution.health.StateStanding;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.engine.internal.log.disk.StorageException;

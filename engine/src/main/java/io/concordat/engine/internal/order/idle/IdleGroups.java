@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.order.idle;
 
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.context.NodeBuffers;
-import io.concordat.engine.internal.context.PeerIncarnations;
+import io.concordat.engine.internal.order.intake.NodeBuffers;
+import io.concordat.engine.internal.order.peers.PeerIncarnations;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** What the groups of a node share so that idle ones cost little. Thread-safe. */

@@ -5,7 +5,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.context.PeerIncarnations;
+import io.concordat.engine.internal.order.peers.PeerIncarnations;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;

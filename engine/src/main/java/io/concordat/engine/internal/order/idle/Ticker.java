@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.order.idle;
 
-import io.concordat.engine.internal.context.GroupLoops;
-import io.concordat.engine.internal.context.PeerIncarnations;
+import io.concordat.engine.internal.order.loops.GroupLoops;
+import io.concordat.engine.internal.order.peers.PeerIncarnations;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.TurnRule;
 import io.concordat.runtime.HostRuntime.Loop;

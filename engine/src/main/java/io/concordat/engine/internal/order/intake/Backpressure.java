@@ -2,8 +2,7 @@ package io.concordat.engine.internal.order.intake;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
-import io.concordat.engine.internal.context.ClientFrames;
-import io.concordat.engine.internal.context.GroupCounters;
+import io.concordat.engine.internal.execution.health.GroupCounters;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.Budget;
 import java.util.LinkedHashMap;

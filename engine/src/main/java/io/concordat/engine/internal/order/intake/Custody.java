@@ -1,7 +1,6 @@
 package io.concordat.engine.internal.order.intake;
 
 import io.concordat.batch.Bundle;
-import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;

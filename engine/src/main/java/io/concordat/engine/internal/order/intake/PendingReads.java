@@ -1,7 +1,6 @@
 package io.concordat.engine.internal.order.intake;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.order.intake.Backpressure.ClientShare;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Clock;

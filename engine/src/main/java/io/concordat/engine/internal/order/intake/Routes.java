@@ -3,7 +3,6 @@ package io.concordat.engine.internal.order.intake;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
-import io.concordat.engine.internal.context.ClientFrames;
 import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.Comparator;

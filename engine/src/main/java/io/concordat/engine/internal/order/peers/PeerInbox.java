@@ -1,9 +1,6 @@
 package io.concordat.engine.internal.order.peers;
 
-import io.concordat.engine.internal.context.PeerResources;
-import io.concordat.engine.internal.context.SenderGuard;
-import io.concordat.engine.internal.context.SerialExecutor;
-import io.concordat.engine.internal.context.VerificationLane;
+import io.concordat.engine.internal.order.loops.SerialExecutor;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.internal.PeerMemory;
 import io.concordat.transport.Frame;

@@ -2,8 +2,7 @@ package io.concordat.engine.internal.order.peers;
 
 import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Signer;
-import io.concordat.engine.internal.context.SerialExecutor;
-import io.concordat.engine.internal.context.SharedSeals;
+import io.concordat.engine.internal.order.loops.SerialExecutor;
 import io.concordat.protocol.Message;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;

@@ -1,12 +1,12 @@
 package io.concordat.engine.internal.order.replica;
 
 import io.concordat.batch.LogEntry;
-import io.concordat.engine.internal.context.GroupStorage;
-import io.concordat.engine.internal.context.LogBudget;
-import io.concordat.engine.internal.context.ReplicaEpoch;
-import io.concordat.engine.internal.context.ReplicaStart;
-import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.change.kept.GroupStorage;
+import io.concordat.engine.internal.change.kept.LogBudget;
+import io.concordat.engine.internal.change.start.ReplicaEpoch;
+import io.concordat.engine.internal.change.start.ReplicaStart;
 import io.concordat.engine.internal.execution.apply.Applier;
+import io.concordat.engine.internal.execution.health.StateStanding;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.engine.internal.state.snapshot.Manifest;
 import io.concordat.protocol.LogWrite.LogTail;

@@ -2,8 +2,8 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.Dismissal;
-import io.concordat.engine.internal.context.ClientFrames;
-import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.engine.internal.order.intake.ClientFrames;
+import io.concordat.engine.internal.order.loops.ReplicaLoop;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Effect;

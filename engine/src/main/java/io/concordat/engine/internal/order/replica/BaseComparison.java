@@ -2,10 +2,10 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.engine.internal.change.epoch.EpochMessage;
 import io.concordat.engine.internal.change.epoch.SnapshotOffers;
-import io.concordat.engine.internal.context.GroupStorage;
-import io.concordat.engine.internal.context.PeerOutput;
-import io.concordat.engine.internal.context.ReplicaEpoch;
-import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.change.kept.GroupStorage;
+import io.concordat.engine.internal.change.start.ReplicaEpoch;
+import io.concordat.engine.internal.execution.health.StateStanding;
+import io.concordat.engine.internal.order.peers.PeerOutput;
 import io.concordat.engine.internal.state.snapshot.Manifest;
 import io.concordat.protocol.LogWrite.LogTail;
 import java.util.List;

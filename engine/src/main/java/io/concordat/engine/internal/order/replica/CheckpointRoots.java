@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.apply.Applier;
+import io.concordat.engine.internal.order.loops.ReplicaLoop;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
 

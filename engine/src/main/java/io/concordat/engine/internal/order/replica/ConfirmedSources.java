@@ -1,12 +1,12 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.engine.internal.context.ConfirmedStates;
-import io.concordat.engine.internal.context.GroupHealth;
-import io.concordat.engine.internal.context.Outvoted;
-import io.concordat.engine.internal.context.PeerOutput;
-import io.concordat.engine.internal.context.ReplicaEpoch;
-import io.concordat.engine.internal.context.Trust.Use;
+import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.apply.Applier;
+import io.concordat.engine.internal.execution.health.ConfirmedStates;
+import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.Outvoted;
+import io.concordat.engine.internal.execution.health.Trust.Use;
+import io.concordat.engine.internal.order.peers.PeerOutput;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
 import java.util.List;
 import java.util.SortedSet;

@@ -1,10 +1,9 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.engine.internal.context.GroupHealth;
-import io.concordat.engine.internal.context.GroupStorage;
-import io.concordat.engine.internal.context.ReplicaLoop;
+import io.concordat.engine.internal.change.kept.GroupStorage;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.execution.apply.ApplyGate;
+import io.concordat.engine.internal.execution.health.GroupHealth;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.disk.StorageException;
@@ -12,6 +11,7 @@ import io.concordat.engine.internal.order.idle.Ticker;
 import io.concordat.engine.internal.order.intake.DurableProgress;
 import io.concordat.engine.internal.order.intake.PendingBundles;
 import io.concordat.engine.internal.order.intake.PendingReads;
+import io.concordat.engine.internal.order.loops.ReplicaLoop;
 import io.concordat.engine.internal.order.peers.PeerTraffic;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;

@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.engine.internal.context.ReplicaLoop;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.order.idle.Activity;
 import io.concordat.engine.internal.order.idle.Ticker;
+import io.concordat.engine.internal.order.loops.ReplicaLoop;
 import io.concordat.protocol.AdminRequest;
 
 /**

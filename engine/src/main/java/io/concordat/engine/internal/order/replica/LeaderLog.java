@@ -2,8 +2,8 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.Rotation;
-import io.concordat.engine.internal.context.GroupCounters;
-import io.concordat.engine.internal.context.ReplicaEpoch;
+import io.concordat.engine.internal.change.start.ReplicaEpoch;
+import io.concordat.engine.internal.execution.health.GroupCounters;
 import io.concordat.protocol.Effect;
 import io.concordat.runtime.internal.Logs;
 import org.slf4j.Logger;

@@ -2,13 +2,13 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.change.internal.RestoreFloor;
-import io.concordat.engine.internal.context.GroupLoops;
-import io.concordat.engine.internal.context.ReplicaEpoch;
-import io.concordat.engine.internal.context.StateStanding;
-import io.concordat.engine.internal.context.Trust.Use;
+import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.apply.Applier;
+import io.concordat.engine.internal.execution.health.StateStanding;
+import io.concordat.engine.internal.execution.health.Trust.Use;
 import io.concordat.engine.internal.order.intake.Batcher;
 import io.concordat.engine.internal.order.leading.Tenures;
+import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.protocol.Protocol;
 import java.util.List;
 

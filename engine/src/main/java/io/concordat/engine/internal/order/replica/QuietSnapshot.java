@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.engine.internal.context.StateStanding;
-import io.concordat.engine.internal.context.Trust.Use;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.execution.apply.ReplayDebt;
+import io.concordat.engine.internal.execution.health.StateStanding;
+import io.concordat.engine.internal.execution.health.Trust.Use;
 
 /**
  * Takes the snapshot that a group {@linkplain ReplayDebt owes} once it has become quiet, because the next due index may

@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.order.replica;
 
 import io.concordat.api.Condition;
-import io.concordat.engine.internal.context.Conditions;
+import io.concordat.engine.internal.execution.health.Conditions;
 import io.concordat.protocol.Protocol;
 
 /**

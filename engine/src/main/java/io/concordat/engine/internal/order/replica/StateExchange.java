@@ -1,13 +1,13 @@
 package io.concordat.engine.internal.order.replica;
 
 import io.concordat.engine.internal.change.epoch.EpochMessage;
-import io.concordat.engine.internal.context.GroupHealth;
-import io.concordat.engine.internal.context.RepairPauses;
-import io.concordat.engine.internal.context.ReplicaEpoch;
-import io.concordat.engine.internal.context.ReplicaLoop;
-import io.concordat.engine.internal.context.StateStanding;
+import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.apply.DivergenceWatch;
+import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.RepairPauses;
+import io.concordat.engine.internal.execution.health.StateStanding;
 import io.concordat.engine.internal.order.intake.Batcher;
+import io.concordat.engine.internal.order.loops.ReplicaLoop;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
 import io.concordat.engine.internal.state.snapshot.SnapshotMessage;
 import io.concordat.engine.internal.state.snapshot.SnapshotServer;

@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.engine.internal.context.PeerIncarnations;
-import io.concordat.engine.internal.context.ReplicaEpoch;
+import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.log.LogWriter;
+import io.concordat.engine.internal.order.peers.PeerIncarnations;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.runtime.internal.Logs;

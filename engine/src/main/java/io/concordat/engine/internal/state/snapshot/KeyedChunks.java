@@ -1,7 +1,6 @@
 package io.concordat.engine.internal.state.snapshot;
 
-import io.concordat.engine.internal.legacy.BucketChunks;
-import io.concordat.engine.internal.legacy.BucketState;
+import io.concordat.engine.internal.state.BucketState;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.TreeState;
 import java.io.IOException;

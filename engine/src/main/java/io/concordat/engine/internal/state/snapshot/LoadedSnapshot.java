@@ -9,8 +9,6 @@ import io.concordat.engine.internal.execution.ExecutionTerms;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.StoreRecord;
-import io.concordat.engine.internal.legacy.BucketSections;
-import io.concordat.engine.internal.legacy.BucketSummary;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.engine.internal.state.MerkleState;

@@ -9,7 +9,6 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.config.Membership;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.StoreRecord;
-import io.concordat.engine.internal.legacy.BucketSummary;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.state.snapshot.SnapshotSchedule.Pace;
 import io.concordat.protocol.SnapshotMark;

@@ -6,7 +6,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.log.disk.SnapshotFolder;
 import io.concordat.feed.internal.FeedBatch;

@@ -4,7 +4,7 @@ import io.concordat.api.DurableStore.Summary;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.engine.internal.legacy.BucketDigests;
+import io.concordat.engine.internal.state.BucketDigests;
 import io.concordat.engine.internal.state.snapshot.Manifest.Chunk;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.SnapshotMark.SnapshotId;

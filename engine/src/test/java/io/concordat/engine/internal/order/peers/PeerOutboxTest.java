@@ -8,7 +8,6 @@ import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
-import io.concordat.engine.internal.context.SharedSeals;
 import io.concordat.protocol.Message;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;

@@ -17,7 +17,7 @@ import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.internal.host.ReplicaHost;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.disk.InMemoryDisk;
 import io.concordat.engine.internal.log.disk.StorageException;

@@ -2,17 +2,17 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.FixedEpoch;
-import io.concordat.engine.internal.context.ConfirmedStates;
-import io.concordat.engine.internal.context.GroupParts;
-import io.concordat.engine.internal.context.NodeLoops;
-import io.concordat.engine.internal.context.NodeParts;
-import io.concordat.engine.internal.context.NodeStorage;
-import io.concordat.engine.internal.context.OpenedGroup;
-import io.concordat.engine.internal.context.ReplicaEpoch;
-import io.concordat.engine.internal.context.ReplicaStart;
+import io.concordat.engine.internal.change.kept.NodeStorage;
+import io.concordat.engine.internal.change.start.OpenedGroup;
+import io.concordat.engine.internal.change.start.ReplicaEpoch;
+import io.concordat.engine.internal.change.start.ReplicaStart;
 import io.concordat.engine.internal.execution.apply.Applier;
+import io.concordat.engine.internal.execution.health.ConfirmedStates;
 import io.concordat.engine.internal.host.GroupOpener;
+import io.concordat.engine.internal.host.wiring.GroupParts;
+import io.concordat.engine.internal.host.wiring.NodeParts;
 import io.concordat.engine.internal.order.intake.Routes;
+import io.concordat.engine.internal.order.loops.NodeLoops;
 import io.concordat.engine.internal.order.peers.PeerTraffic;
 import io.concordat.error.StartRefused;
 

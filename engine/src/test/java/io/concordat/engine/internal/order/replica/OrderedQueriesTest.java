@@ -2,7 +2,7 @@ package io.concordat.engine.internal.order.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.engine.internal.context.Outvoted;
+import io.concordat.engine.internal.execution.health.Outvoted;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

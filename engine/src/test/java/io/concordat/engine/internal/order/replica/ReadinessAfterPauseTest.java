@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.concordat.api.Condition;
 import io.concordat.bytes.Hash;
-import io.concordat.engine.internal.context.Conditions;
+import io.concordat.engine.internal.execution.health.Conditions;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
 import java.util.Set;

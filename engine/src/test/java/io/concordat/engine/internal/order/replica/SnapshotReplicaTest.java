@@ -13,7 +13,7 @@ import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.internal.host.ReplicaHost;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.disk.InMemoryDisk;
 import io.concordat.engine.internal.log.disk.InMemoryFolder;

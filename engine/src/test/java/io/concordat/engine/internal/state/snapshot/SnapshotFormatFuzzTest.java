@@ -9,7 +9,6 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Verifier.BadSignatureException;
-import io.concordat.engine.internal.legacy.BucketSections;
 import io.concordat.engine.internal.log.disk.InMemoryFolder;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.state.snapshot.Manifest.Chunk;

@@ -5,7 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClusterChanges;
-import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;

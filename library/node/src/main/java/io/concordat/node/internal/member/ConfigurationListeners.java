@@ -1,7 +1,7 @@
 package io.concordat.node.internal.member;
 
 import io.concordat.change.Configuration;
-import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import io.concordat.runtime.internal.Logs;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

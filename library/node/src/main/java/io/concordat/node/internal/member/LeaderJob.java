@@ -39,7 +39,7 @@ final class LeaderJob {
 
     /** What a job needs from its node. */
     interface Host {
-        /** See {@link io.concordat.engine.ReplicaHost#claimLeadership}. */
+        /** See {@link io.concordat.engine.internal.host.ReplicaHost#claimLeadership}. */
         AutoCloseable claim(LongConsumer began, Runnable ended);
 
         void countFailure();

@@ -3,7 +3,7 @@ package io.concordat.node.internal.member;
 import io.concordat.api.LeaderTask;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
-import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.internal.host.ReplicaHost;
 import io.concordat.files.ConfigRefused;
 import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.concordat.node.internal.meters;
 
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.ReplicaHost;
 import io.concordat.engine.internal.execution.usage.NodeUsage;
+import io.concordat.engine.internal.host.ReplicaHost;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
 import io.micrometer.core.instrument.MeterRegistry;

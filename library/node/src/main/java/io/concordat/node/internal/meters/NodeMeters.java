@@ -2,8 +2,8 @@ package io.concordat.node.internal.meters;
 
 import io.concordat.api.Condition;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.ReplicaHost;
 import io.concordat.engine.internal.execution.usage.NodeUsage;
+import io.concordat.engine.internal.host.ReplicaHost;
 import io.concordat.storage.RocksDisk;
 import io.concordat.storage.internal.history.HistoryAppender;
 import io.concordat.transport.wire.ClientWire.StatusReply;

@@ -5,7 +5,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClusterClient;
-import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.internal.host.ReplicaHost;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

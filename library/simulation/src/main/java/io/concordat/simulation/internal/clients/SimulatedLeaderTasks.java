@@ -1,6 +1,6 @@
 package io.concordat.simulation.internal.clients;
 
-import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.internal.host.ReplicaHost;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;

@@ -11,7 +11,7 @@ import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.ReplaySettings;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.ReplicaHost;
+import io.concordat.engine.internal.host.ReplicaHost;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.state.snapshot.DamagedStateException;
 import io.concordat.engine.internal.state.snapshot.Manifest;

@@ -5,7 +5,7 @@ import io.concordat.api.Command;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.engine.ChangeFeed;
+import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.FeedInvariants;
 import io.concordat.simulation.internal.invariants.Invariants;

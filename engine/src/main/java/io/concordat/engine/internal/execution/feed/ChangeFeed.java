@@ -1,0 +1,429 @@
+package io.concordat.engine.internal.execution.feed;
+
+import io.concordat.api.Changes;
+import io.concordat.change.internal.RemovedGroup;
+import io.concordat.feed.internal.GapHandling;
+import io.concordat.runtime.internal.Logs;
+import io.concordat.runtime.internal.Thrown;
+import io.concordat.runtime.internal.Uninterruptibly;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Keeps the latest changes of one group in memory and hands them to listeners. Executing commands never waits for a
+ * listener: one that falls behind the kept changes gets a gap. Thread-safe.
+ */
+public final class ChangeFeed {
+    private static final Logger LOG = Logs.of(ChangeFeed.class);
+    /** Short, so that no thread outlives a closed node. */
+    private static final long IDLE_MILLIS = 100;
+
+    private static final Duration LAST_CALLS = Duration.ofSeconds(1);
+
+    /** Runs listeners of programs. They may block: each gets a thread while it has something to do. */
+    public static final Executor LISTENERS = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, IDLE_MILLIS, TimeUnit.MILLISECONDS, new SynchronousQueue<>(), task -> {
+                Thread thread = new Thread(task, "concordat-changes");
+                thread.setDaemon(true);
+                return thread;
+            });
+
+    /** Also the lock of all feeds that share it. */
+    private final Memory memory;
+
+    private final Executor listeners;
+    private final KeptChanges kept = new KeptChanges();
+    private final List<Subscription> subscriptions = new ArrayList<>();
+    private final FeedWaiters remote = new FeedWaiters();
+    private boolean suspended;
+    private boolean held;
+    private boolean removed;
+    private long executed;
+    private long repairedAt;
+    private volatile boolean servesClients;
+
+    /** A feed whose changes take about {@code mostBytes} of the heap. */
+    public ChangeFeed(long mostBytes) {
+        this(mostBytes, LISTENERS);
+    }
+
+    /** As above. Listeners are called on {@code listeners}, which must not run a task in the calling thread. */
+    public ChangeFeed(long mostBytes, Executor listeners) {
+        this(new Memory(mostBytes), listeners);
+    }
+
+    private ChangeFeed(Memory memory, Executor listeners) {
+        this.listeners = listeners;
+        this.memory = memory;
+        synchronized (memory) {
+            memory.feeds.add(this);
+        }
+    }
+
+    /** A feed for another group, within the same bound. The feed that holds the most drops changes first. */
+    public ChangeFeed sibling() {
+        return new ChangeFeed(memory, listeners);
+    }
+
+    /** The state continues from {@code index}, after a start or from a snapshot. */
+    public void restarted(long index) {
+        restarted(index, index);
+    }
+
+    /** As above. Listeners that have had the batch {@code lastChange} have missed nothing. */
+    public void restarted(long index, long lastChange) {
+        synchronized (memory) {
+            memory.free += kept.bytes();
+            kept.restart(lastChange);
+            passed(index);
+            subscriptions.forEach(Subscription::wake);
+        }
+    }
+
+    /** The state differs from that of a quorum: listeners get nothing until {@link #resume}. */
+    public void suspend() {
+        synchronized (memory) {
+            suspended = true;
+        }
+    }
+
+    /**
+     * While {@code holds}, new changes may still turn out to be wrong, so they wait. They wait only while the feed has
+     * room to spare, because a listener that keeps up must not get a gap from a long replay.
+     */
+    public void hold(boolean holds) {
+        synchronized (memory) {
+            held = holds;
+            subscriptions.forEach(Subscription::wake);
+        }
+    }
+
+    /** The state at {@code index} is right again. Every listener gets a gap, because it may have had wrong changes. */
+    public void resume(long index) {
+        synchronized (memory) {
+            suspended = false;
+            wasRepairedAt(index);
+            subscriptions.forEach(each -> each.doubted = true);
+            restarted(index);
+        }
+    }
+
+    /**
+     * Changes up to {@code index} may have come from a differing state, perhaps before this member was restarted. A
+     * listener that continues after one of them gets a gap.
+     */
+    public void wasRepairedAt(long index) {
+        synchronized (memory) {
+            repairedAt = Math.max(repairedAt, index);
+        }
+    }
+
+    /** No executed batch after this index has had a change. */
+    public long lastChange() {
+        synchronized (memory) {
+            return kept.newest();
+        }
+    }
+
+    /** Passes the kept changes to {@code to} on this thread, after a gap for all earlier ones. */
+    public void copyTo(Changes.Listener to) {
+        long dropped;
+        List<PackedChanges> batches;
+        synchronized (memory) {
+            dropped = kept.dropped();
+            batches = kept.after(dropped, kept.size());
+        }
+        to.gap(dropped);
+        for (PackedChanges batch : batches) {
+            if (batch.withoutCommand()) {
+                to.changedWithoutCommand(batch.index());
+            }
+            to.applied(batch.unpack().changes());
+        }
+    }
+
+    /** Whether a client has asked for changes since this member has started. */
+    public boolean servesClients() {
+        return servesClients;
+    }
+
+    public void applied(Changes changes) {
+        applied(changes, false);
+    }
+
+    /** {@code withoutCommand}: see {@link Changes.Listener#changedWithoutCommand}. */
+    public void applied(Changes changes, boolean withoutCommand) {
+        PackedChanges batch = new PackedChanges(changes, withoutCommand);
+        synchronized (memory) {
+            if (removed) {
+                return;
+            }
+            memory.free -= kept.add(batch);
+            held &= memory.free > kept.bytes();
+            while (memory.free < 0) {
+                ChangeFeed largest = largestThatMayDrop();
+                if (largest == null) {
+                    break;
+                }
+                memory.free += largest.kept.dropOldest();
+            }
+            passed(changes.index());
+            subscriptions.forEach(Subscription::wake);
+        }
+    }
+
+    /** The group has executed the batch {@code index}. Its changes, if it had any, were passed to {@link #applied}. */
+    public void passed(long index) {
+        synchronized (memory) {
+            executed = index;
+            remote.reached(index);
+        }
+    }
+
+    /** Runs {@code wake}, which must not block, once {@code index} is executed. The result ends the wait. */
+    public Runnable whenExecuted(long index, Runnable wake) {
+        servesClients = true;
+        synchronized (memory) {
+            FeedWaiters.Waiter waiter = remote.add(index, wake);
+            remote.reached(executed);
+            return () -> {
+                synchronized (memory) {
+                    remote.remove(waiter);
+                }
+            };
+        }
+    }
+
+    /** What is kept from the batch {@code index} on. Null while the state differs from that of a quorum. */
+    @Nullable
+    public FeedExtract extract(long index) {
+        synchronized (memory) {
+            if (suspended || held) {
+                return null;
+            }
+            long dropped = kept.dropped();
+            return new FeedExtract(
+                    dropped,
+                    executed,
+                    repairedAt,
+                    dropped < index ? kept.after(index - 1, FeedExtract.MOST_BATCHES) : List.of());
+        }
+    }
+
+    /** The newest batch of a group stays until its listeners have it: a large batch alone must not cause a gap. */
+    private @Nullable ChangeFeed largestThatMayDrop() {
+        ChangeFeed largest = null;
+        for (ChangeFeed feed : memory.feeds) {
+            if (feed.kept.bytes() > (largest == null ? 0 : largest.kept.bytes())
+                    && (feed.kept.size() > 1
+                            || (feed != this && feed.subscriptions.stream().noneMatch(Subscription::behind)))) {
+                largest = feed;
+            }
+        }
+        return largest;
+    }
+
+    /** Delivers all changes after {@code index}, the stored ones first, until the returned handle is closed. */
+    public AutoCloseable listen(long index, Changes.Listener listener) {
+        Subscription subscription = new Subscription(Math.max(0, index), Objects.requireNonNull(listener, "listener"));
+        synchronized (memory) {
+            if (removed) {
+                throw new IllegalArgumentException(RemovedGroup.message(""));
+            }
+            subscription.doubted = index > 0 && index <= repairedAt;
+            subscriptions.add(subscription);
+            subscription.wake();
+        }
+        return subscription;
+    }
+
+    /** The group was removed: its changes are dropped, and its listeners get no further call. */
+    public void removed(String group) {
+        synchronized (memory) {
+            if (!subscriptions.isEmpty()) {
+                LOG.warn("The listeners for changes of group {} have ended, because the group was removed.", group);
+            }
+            List.copyOf(subscriptions).forEach(Subscription::close);
+            memory.feeds.remove(this);
+            restarted(Long.MAX_VALUE);
+            removed = true;
+        }
+    }
+
+    /**
+     * The node has stopped. The listeners of this feed and its siblings get a second for the remaining changes; then
+     * they are interrupted and get no more. A listener may call it.
+     */
+    public void endListeners() {
+        List<Subscription> all;
+        CountDownLatch idle;
+        synchronized (memory) {
+            all = memory.feeds.stream()
+                    .flatMap(feed -> feed.subscriptions.stream())
+                    .toList();
+            List<Subscription> busy =
+                    all.stream().filter(Subscription::runsElsewhere).toList();
+            idle = new CountDownLatch(busy.size());
+            busy.forEach(each -> each.whenIdle = idle::countDown);
+        }
+        Uninterruptibly.await(LAST_CALLS, idle::await);
+        synchronized (memory) {
+            all.forEach(Subscription::end);
+        }
+    }
+
+    private static final class Memory {
+        private final List<ChangeFeed> feeds = new ArrayList<>();
+        private long free;
+
+        Memory(long free) {
+            this.free = free;
+        }
+    }
+
+    private final class Subscription implements AutoCloseable {
+        private final Changes.Listener listener;
+        private final boolean takesGaps;
+        private long delivered;
+        /** Whether the listener may have had changes of a differing state, and no gap since. */
+        private boolean doubted;
+
+        private long failures;
+        /** Not 0 while the last call of {@code gap} has failed. */
+        private long gapPauseNanos;
+
+        private long gapAgainAtNanos;
+        private boolean running;
+        private boolean closed;
+        private @Nullable Thread caller;
+        private Runnable whenIdle = () -> {};
+
+        Subscription(long after, Changes.Listener listener) {
+            this.delivered = after;
+            this.listener = listener;
+            this.takesGaps = GapHandling.isOverriddenBy(listener);
+        }
+
+        /** Called with the lock. */
+        void wake() {
+            if (!running && behind()) {
+                running = true;
+                listeners.execute(this::deliver);
+            } else if (gapPauseNanos > 0) {
+                LockSupport.unpark(caller);
+            }
+        }
+
+        private boolean runsElsewhere() {
+            return running && !Thread.currentThread().equals(caller);
+        }
+
+        private void end() {
+            close();
+            if (caller != null && runsElsewhere()) {
+                caller.interrupt();
+            }
+        }
+
+        private boolean behind() {
+            return !closed && !suspended && !held && (doubted || delivered < kept.newest());
+        }
+
+        private void deliver() {
+            for (Runnable step = next(); step != null; step = next()) {
+                step.run();
+            }
+        }
+
+        private @Nullable Runnable next() {
+            synchronized (memory) {
+                if (gapPauseNanos > 0 && !closed) {
+                    long left = gapAgainAtNanos - System.nanoTime();
+                    if (left <= 0) {
+                        return this::gap;
+                    }
+                    if (!behind()) {
+                        return () -> call(() -> LockSupport.parkNanos(left));
+                    }
+                }
+                if (!behind()) {
+                    running = false;
+                    caller = null;
+                    whenIdle.run();
+                    return null;
+                }
+                caller = Thread.currentThread();
+                if (doubted || delivered < kept.dropped()) {
+                    doubted = false;
+                    delivered = Math.max(delivered, kept.dropped());
+                    return this::gap;
+                }
+                PackedChanges packed = kept.after(delivered);
+                delivered = packed.index();
+                return () -> {
+                    if (packed.withoutCommand()) {
+                        call(() -> listener.changedWithoutCommand(packed.index()));
+                    }
+                    call(() -> listener.applied(packed.unpack().changes()));
+                };
+            }
+        }
+
+        private void gap() {
+            if (takesGaps) {
+                // A reload fails while there is no quorum, as after a restart. The copy would then stay incomplete.
+                boolean reloaded = call(() -> listener.gap(delivered));
+                synchronized (memory) {
+                    gapPauseNanos = reloaded ? 0 : GapHandling.pauseAfter(gapPauseNanos);
+                    gapAgainAtNanos = System.nanoTime() + gapPauseNanos;
+                }
+                return;
+            }
+            close();
+            LOG.error(
+                    "The changes up to index {} are no longer kept, and the listener {} does not override gap(). It"
+                            + " gets no more changes. Override Changes.Listener.gap to reload its data and continue.",
+                    delivered,
+                    listener.getClass().getName());
+        }
+
+        /** Returns false if the method has thrown. */
+        private boolean call(Runnable method) {
+            try {
+                method.run();
+                return true;
+            } catch (Throwable e) {
+                if (Long.bitCount(++failures) == 1) {
+                    LOG.warn(
+                            "A listener for changes has failed at index {} ({} times in all). The next changes follow.",
+                            delivered,
+                            failures,
+                            Thrown.printable(e));
+                }
+                return false;
+            } finally {
+                // A flag that one call leaves would fail the next one.
+                Thread.interrupted();
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (memory) {
+                closed = true;
+                subscriptions.remove(this);
+                wake();
+            }
+        }
+    }
+}

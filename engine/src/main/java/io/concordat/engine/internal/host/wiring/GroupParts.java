@@ -1,0 +1,102 @@
+package io.concordat.engine.internal.host.wiring;
+
+import io.concordat.api.Condition;
+import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.change.kept.GroupStorage;
+import io.concordat.engine.internal.change.kept.KeptSnapshots;
+import io.concordat.engine.internal.change.start.FirstEpochPeers;
+import io.concordat.engine.internal.change.start.OpenedGroup;
+import io.concordat.engine.internal.execution.ExecutedRuns;
+import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.StateStanding;
+import io.concordat.engine.internal.execution.readers.LocalReads;
+import io.concordat.engine.internal.order.leading.LeaderMoves;
+import io.concordat.engine.internal.order.leading.Tenures;
+import io.concordat.engine.internal.order.loops.GroupLoops;
+import io.concordat.engine.internal.order.peers.PeerOutput;
+import io.concordat.runtime.Budget;
+import io.concordat.runtime.HostRuntime.Loop;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of one group at one node that outlast its epochs. */
+public final class GroupParts {
+    /** Requests may still be on their way through a replica that has left. */
+    private static final long STRAGGLERS_NANOS = 30_000_000_000L;
+
+    public final NodeParts node;
+    public final GroupLoops loops;
+    public final GroupHealth health;
+    public final GroupStorage storage;
+    public final PeerOutput peers;
+    public final FirstEpochPeers firstPeers;
+    public final LocalReads localReads;
+    public final ExecutedRuns runs;
+    public final Tenures tenures = new Tenures();
+    public final LeaderMoves moves = new LeaderMoves();
+
+    private @Nullable Budget pending; // under this
+
+    public GroupParts(NodeParts node, OpenedGroup opened, PeerOutput peers) {
+        int id = opened.definition().id();
+        String name = opened.definition().name();
+        HostSetup setup = node.setup;
+        this.node = node;
+        this.loops = new GroupLoops(node.loops, id, name);
+        this.peers = peers;
+        this.runs = new ExecutedRuns(node.buffers.recent);
+        this.health = new GroupHealth(
+                name, new StateStanding(setup.disk(), loops.reading, id), node.storage.confirmed, this::fail);
+        this.localReads =
+                new LocalReads(loops.of("apply"), loops.reading, setup.runtime().clock(), setup.limits());
+        this.firstPeers = new FirstEpochPeers(setup.transport(), node.peers.incarnations, name, opened.firstRules());
+        KeptSnapshots snapshots = new KeptSnapshots(
+                setup,
+                opened,
+                loops.protocol,
+                (to, message) -> loops.protocol.execute(() -> peers.send(to, message)),
+                peer -> node.peers.peer(peer).transfers);
+        this.storage = new GroupStorage(node.storage, opened, snapshots);
+        storage.store.importOn(task -> loops.of("store").execute(task));
+        storage.store.checkpoints().warnThrough(message -> health.conditions.warn(Condition.OTHER_LOG, message));
+    }
+
+    /** The group was removed from the cluster. Its late tasks may fail from now on, and that does not stop the node. */
+    public void markRemoved() {
+        loops.markRemoved();
+        node.usage.removeGroup(storage.id);
+    }
+
+    /** Gives the memory and the threads of a removed group back. Completes when its tasks have ended. */
+    public CompletableFuture<Void> release() {
+        releasePending();
+        return loops.release();
+    }
+
+    /** What this group may hold for clients in the epoch of {@code setup}. */
+    public synchronized Budget pendingBudget(HostSetup setup) {
+        releasePending();
+        pending = node.buffers.pending(setup);
+        return pending;
+    }
+
+    /** A replica that has left drops requests without giving their bytes back, and the node's budget outlasts it. */
+    private synchronized void releasePending() {
+        Budget old = pending;
+        if (old != null) {
+            Runnable release = () -> old.giveBack(old.taken());
+            Loop lasting = loops.protocol;
+            lasting.execute(() -> {
+                release.run();
+                lasting.schedule(STRAGGLERS_NANOS, release);
+            });
+        }
+    }
+
+    private void fail(String reason) {
+        peers.stop();
+        if (!loops.isRemoved()) {
+            node.failed.accept("group " + health.name + ": " + reason);
+        }
+    }
+}
