@@ -2,7 +2,6 @@ package io.concordat.cli;
 
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
-import io.concordat.cli.internal.ExplainedError;
 import io.concordat.cli.internal.PendingOutput;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.client.ApprovalsNeeded;
@@ -89,7 +88,7 @@ public final class CommandFailed extends RuntimeException {
             boolean runs = storage.code() == ErrorCode.DIRECTORY_IN_USE;
             return new CommandFailed(storage.code(), message, runs ? "the directory of a stopped node" : "");
         } else if (e instanceof ApprovalsNeeded needed) {
-            ExplainedError code = ExplainedError.APPROVALS_NEEDED;
+            ErrorCode code = ErrorCode.APPROVALS_NEEDED;
             return new CommandFailed(
                             code.name(),
                             message + PendingOutput.difference(needed.change()),

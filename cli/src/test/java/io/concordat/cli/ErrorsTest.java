@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
-import io.concordat.cli.internal.ExplainedError;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Exit statuses are a promise: 3 and 5 say that nothing was executed, 4 that it is unknown whether it was. */
 class ErrorsTest {
-    private static final List<Integer> STATUSES = List.of(1, 2, 3, 4, 5, 6, 7, 8);
+    private static final List<Integer> STATUSES = List.of(1, 2, 3, 4, 5, 6, 7, 8, 9);
 
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
@@ -39,7 +38,7 @@ class ErrorsTest {
 
         assertThat(STATUSES).contains(code.exit());
         if (code.outcome() == ErrorCode.Outcome.UNKNOWN) {
-            assertThat(code.exit()).as("an unknown outcome is no refusal").isIn(1, 4);
+            assertThat(code.exit()).as("an unknown outcome is no refusal").isIn(1, 4, 9);
         } else {
             assertThat(code.exit()).as("a refusal is not unknown").isNotEqualTo(4);
         }
@@ -68,10 +67,8 @@ class ErrorsTest {
 
     @Test
     void withoutACodeAllAreListed() {
-        assertThat(Ran.json("errors").exits(0).objects())
-                .hasSize(ExplainedError.all().size());
-        assertThat(Ran.concordat("errors").exits(0).out().lines())
-                .hasSize(ExplainedError.all().size());
+        assertThat(Ran.json("errors").exits(0).objects()).hasSize(ErrorCode.values().length);
+        assertThat(Ran.concordat("errors").exits(0).out().lines()).hasSize(ErrorCode.values().length);
     }
 
     @Test

@@ -208,7 +208,13 @@ public enum ErrorCode {
             true,
             1,
             "A node or group did not become ready in time, either to serve requests or for a change.",
-            "See `concordat member ls`, and the node's log: `concordat cluster logs`.");
+            "See `concordat member ls`, and the node's log: `concordat cluster logs`."),
+    APPROVALS_NEEDED(
+            Outcome.UNKNOWN,
+            false,
+            9,
+            "The approval is recorded, and the change waits for further administrators.",
+            "They read `concordat change ls`, and run `concordat change approve`.");
 
     /** Whether the command was refused or may have been executed. */
     public enum Outcome {

@@ -1,7 +1,6 @@
 package io.concordat.cli.reference;
 
 import io.concordat.cli.Output;
-import io.concordat.cli.internal.ExplainedError;
 import io.concordat.error.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,8 +29,8 @@ final class CommandsPage {
                     .replace("{{commands}}", lines(commands(program).map(CommandsPage::row)))
                     .replace(
                             "{{errors}}",
-                            lines(ExplainedError.all().stream()
-                                    .sorted(Comparator.comparing(ExplainedError::exit))
+                            lines(Stream.of(ErrorCode.values())
+                                    .sorted(Comparator.comparing(ErrorCode::exit))
                                     .map(CommandsPage::row)));
         }
     }
@@ -80,7 +79,7 @@ final class CommandsPage {
         return argument.arity().min() == 0 && !label.contains(" -- ") ? "[" + label + "]" : label;
     }
 
-    private static String row(ExplainedError code) {
+    private static String row(ErrorCode code) {
         return row(List.of(
                 Integer.toString(code.exit()),
                 "`" + code.name() + "`",

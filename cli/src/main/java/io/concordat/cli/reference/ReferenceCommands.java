@@ -2,7 +2,6 @@ package io.concordat.cli.reference;
 
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.ResultCommand;
-import io.concordat.cli.internal.ExplainedError;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.json.Json;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
@@ -60,17 +60,15 @@ public final class ReferenceCommands {
         public Integer call() {
             if (code == null) {
                 output.list(
-                        ExplainedError.all().stream().map(ErrorsCommand::row).toList());
+                        Stream.of(ErrorCode.values()).map(ErrorsCommand::row).toList());
                 return 0;
             }
-            ExplainedError found = ExplainedError.all().stream()
+            ErrorCode found = Stream.of(ErrorCode.values())
                     .filter(each -> each.name().equalsIgnoreCase(code))
                     .findFirst()
                     .orElseThrow(() -> CommandFailed.usage(
                             "there is no error code '" + code + "'",
-                            ExplainedError.all().stream()
-                                    .map(ExplainedError::name)
-                                    .collect(Collectors.joining(", "))));
+                            Stream.of(ErrorCode.values()).map(ErrorCode::name).collect(Collectors.joining(", "))));
             boolean refused = found.outcome() == ErrorCode.Outcome.REFUSED;
             output.result(
                     row(found),
@@ -81,7 +79,7 @@ public final class ReferenceCommands {
             return 0;
         }
 
-        private static Map<String, Object> row(ExplainedError code) {
+        private static Map<String, Object> row(ErrorCode code) {
             Map<String, Object> row = Json.object("code", code.name(), "exit", code.exit());
             row.put("outcome", code.outcome().name().toLowerCase(Locale.ROOT));
             row.put("retryable", code.retryable());

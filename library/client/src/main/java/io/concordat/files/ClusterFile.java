@@ -16,6 +16,7 @@ import io.concordat.config.Membership.Member;
 import io.concordat.config.Settings;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +32,8 @@ import java.util.stream.Stream;
  *
  * @param id 16 random bytes, made by init
  * @param settings agreed keys that differ from their defaults
+ * @param names of members and clients, by their keys. Only a cluster that has formed from a list of peers has any
+ * @param revision of the engine, with which the cluster begins
  */
 public record ClusterFile(
         Bytes id,
@@ -39,7 +42,9 @@ public record ClusterFile(
         List<Bytes> clients,
         List<Bytes> admins,
         List<GroupEntry> groups,
-        Settings settings) {
+        Settings settings,
+        SortedMap<Bytes, String> names,
+        int revision) {
     public static final String NAME = "cluster.toml";
     private static final int LONGEST_SHOWN = 24;
     private static final List<String> PLAIN =
@@ -53,29 +58,22 @@ public record ClusterFile(
 
     public ClusterFile {
         nodes = nodes.stream().sorted(Comparator.comparingInt(NodeEntry::node)).toList();
-        clients = new NamedKeys(clients, NamedKeys.namesOf(clients), NamedKeys.revisionOf(clients));
+        clients = clients.stream().sorted().toList();
+        names = Collections.unmodifiableSortedMap(new TreeMap<>(names));
         admins = admins.stream().sorted().toList();
         groups = groups.stream().sorted(Comparator.comparingInt(GroupEntry::id)).toList();
     }
 
-    public ClusterFile withNames(SortedMap<Bytes, String> names) {
-        return new ClusterFile(
-                id, protocol, nodes, new NamedKeys(clients, names, revision()), admins, groups, settings);
+    public ClusterFile withNames(SortedMap<Bytes, String> others) {
+        return new ClusterFile(id, protocol, nodes, clients, admins, groups, settings, others, revision);
     }
 
-    public ClusterFile withRevision(int revision) {
-        return new ClusterFile(
-                id, protocol, nodes, new NamedKeys(clients, names(), revision), admins, groups, settings);
+    public ClusterFile withRevision(int other) {
+        return new ClusterFile(id, protocol, nodes, clients, admins, groups, settings, names, other);
     }
 
-    /** The engine revision with which the cluster begins; 2 if the file names none. */
-    public int revision() {
-        return NamedKeys.revisionOf(clients);
-    }
-
-    /** Of members and clients, by their keys. Only a cluster that has formed from a list of peers has any. */
-    public SortedMap<Bytes, String> names() {
-        return NamedKeys.namesOf(clients);
+    public ClusterFile withNodes(List<NodeEntry> others) {
+        return new ClusterFile(id, protocol, others, clients, admins, groups, settings, names, revision);
     }
 
     /** Throws {@link ConfigRefused}. */
@@ -128,15 +126,16 @@ public record ClusterFile(
                 origin,
                 "[[group]] with name",
                 groups.stream().map(GroupEntry::name).toList());
-        ClusterFile file = new ClusterFile(
+        return new ClusterFile(
                 toml.hex("id", 16),
                 protocolName(toml.text("protocol")),
                 nodes,
                 toml.hexList("clients", 32),
                 toml.hexList("admins", 32),
                 groups,
-                Settings.of(settings));
-        return file.withNames(names(toml, nodes, origin)).withRevision(revision(toml, origin));
+                Settings.of(settings),
+                names(toml, nodes, origin),
+                revision(toml, origin));
     }
 
     /** It stands in the groups because clients of earlier releases refuse an unknown key anywhere above them. */
@@ -304,18 +303,17 @@ public record ClusterFile(
                 new TreeMap<>(configuration.settings().values());
         differing.entrySet().removeIf(each -> ConfigKeys.same(each.getKey(), each.getValue(), null));
         return new ClusterFile(
-                        id,
-                        configuration.roster().protocol(),
-                        configuration.roster().voters().stream()
-                                .map(ClusterFile::entry)
-                                .toList(),
-                        keys(configuration, false),
-                        keys(configuration, true),
-                        configuration.groups().stream()
-                                .map(group -> new GroupEntry(group.id(), group.name(), group.services()))
-                                .toList(),
-                        Settings.of(differing))
-                .withRevision(configuration.revision());
+                id,
+                configuration.roster().protocol(),
+                configuration.roster().voters().stream().map(ClusterFile::entry).toList(),
+                keys(configuration, false),
+                keys(configuration, true),
+                configuration.groups().stream()
+                        .map(group -> new GroupEntry(group.id(), group.name(), group.services()))
+                        .toList(),
+                Settings.of(differing),
+                new TreeMap<>(),
+                configuration.revision());
     }
 
     public static NodeEntry entry(ClusterMember member) {

@@ -46,8 +46,8 @@ public final class ConfigKeys {
                     .means("Whether the node syncs each write to disk before it acknowledges the write. With"
                             + " false, a power cut can lose acknowledged data."),
             ConfigKey.of(NODE, TEXT, ConfigKey.LOG_STORE, "rocksdb")
-                    .means("What holds the log: rocksdb, or segments (preallocated files with direct I/O, which"
-                            + " release 0.3 cannot open). After a change, the next start copies the log."),
+                    .means("What holds the log: rocksdb, or segments (preallocated files with direct I/O)."
+                            + " After a change, the next start copies the log."),
             ConfigKey.of(NODE, BYTES, "log.history", "0", "0 to 4096GiB")
                     .means("The disk space in which the node keeps old commands for inspect --history, for all"
                             + " groups together. Below 64KiB it is off."),

@@ -13,6 +13,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
@@ -50,7 +51,9 @@ class EpochsFileTest {
                 List.of(filled(32, 2)),
                 List.of(filled(32, 3)),
                 List.of(new GroupEntry(0, "main", List.of("lock"))),
-                Settings.of(Map.of("raft.lease", "true")));
+                Settings.of(Map.of("raft.lease", "true")),
+                new TreeMap<>(),
+                Revisions.OLDEST);
     }
 
     private EpochHistory after(EpochHistory history, Configuration next) throws MalformedException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.net.Ed25519Key;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +32,9 @@ class TypedFilesTest {
                     List.of(),
                     List.of(),
                     List.of(new ClusterFile.GroupEntry(0, "main", List.of("counter"))),
-                    Settings.NONE)
+                    Settings.NONE,
+                    new TreeMap<>(),
+                    Revisions.OLDEST)
             .write();
 
     @TempDir

@@ -78,16 +78,17 @@ public record ClusterInit(
         random.nextBytes(id);
         InitialSettings initial = InitialSettings.of(protocol, settingsOf(ConfigKey.Scope.CLUSTER), ofNodes(), nodes);
         ClusterFile cluster = new ClusterFile(
-                        Bytes.wrap(id),
-                        protocol,
-                        entries,
-                        Stream.concat(Stream.of(client), programs.stream())
-                                .map(file -> file.key().publicKey())
-                                .toList(),
-                        List.of(admin.key().publicKey()),
-                        initial.groups(),
-                        initial.agreed())
-                .withRevision(Revisions.NEWEST);
+                Bytes.wrap(id),
+                protocol,
+                entries,
+                Stream.concat(Stream.of(client), programs.stream())
+                        .map(file -> file.key().publicKey())
+                        .toList(),
+                List.of(admin.key().publicKey()),
+                initial.groups(),
+                initial.agreed(),
+                new TreeMap<>(),
+                Revisions.NEWEST);
         ConfigurationChecks.ofApprovals(cluster.settings(), 1);
         ConfigurationChecks.ofPriorities(cluster.settings(), cluster.roster());
         return OutputDirectory.fill(directory, () -> {

@@ -187,7 +187,16 @@ public record FormingPlan(
         all.putAll(own);
         Settings planned =
                 InitialSettings.plan(settings, groups.size(), Settings.of(all)).settings();
-        return new ClusterFile(Bytes.EMPTY, PROTOCOL, List.of(), List.of(), List.of(), groups, planned);
+        return new ClusterFile(
+                Bytes.EMPTY,
+                PROTOCOL,
+                List.of(),
+                List.of(),
+                List.of(),
+                groups,
+                planned,
+                new TreeMap<>(),
+                Revisions.OLDEST);
     }
 
     /** The founders, with their numbers and names. */
@@ -225,9 +234,16 @@ public record FormingPlan(
         }
         List<Bytes> programs =
                 answers.stream().map(FormingAnswer.Empty::programKey).toList();
-        return new ClusterFile(id, PROTOCOL, nodes, programs, List.of(admin), draft.groups(), draft.settings())
-                .withNames(names)
-                .withRevision(Revisions.NEWEST);
+        return new ClusterFile(
+                id,
+                PROTOCOL,
+                nodes,
+                programs,
+                List.of(admin),
+                draft.groups(),
+                draft.settings(),
+                names,
+                Revisions.NEWEST);
     }
 
     /** {@code peer} as a learner. */

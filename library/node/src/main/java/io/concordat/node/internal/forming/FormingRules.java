@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * until it answers that it is empty itself.
  */
 final class FormingRules {
-    static final String WAITS_FOR = "it waits for cluster ";
 
     private static final int MOST_WITNESSES = 16;
 
@@ -112,7 +111,7 @@ final class FormingRules {
             return new FormingAnswer.None("it is about to start", false);
         }
         if (cluster != null) {
-            return new FormingAnswer.None(WAITS_FOR + cluster.toHex(), false);
+            return FormingAnswer.None.waitingFor(cluster);
         }
         outdated |= question.last();
         return own;

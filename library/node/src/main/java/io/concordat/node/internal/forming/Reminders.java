@@ -110,7 +110,7 @@ final class Reminders implements AutoCloseable {
         if (answer instanceof FormingAnswer.Formed formed) {
             return !formed.first().id().equals(cluster);
         }
-        return !(answer instanceof FormingAnswer.None none) || none.reason().startsWith(FormingRules.WAITS_FOR);
+        return !(answer instanceof FormingAnswer.None none) || none.waitsForCluster();
     }
 
     private GuestTransport transport() {

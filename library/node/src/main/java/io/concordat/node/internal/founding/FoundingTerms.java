@@ -194,15 +194,15 @@ public final class FoundingTerms {
         InitialSettings initial = InitialSettings.of(protocol, agreed, Settings.of(ofEachNode), nodes.size());
         List<Bytes> programs = founders.stream().map(Founder::programKey).toList();
         ClusterFile first = new ClusterFile(
-                        cluster(),
-                        protocol,
-                        nodes,
-                        programs,
-                        List.copyOf(administrators.keySet()),
-                        initial.groups(),
-                        initial.agreed())
-                .withNames(names)
-                .withRevision(Revisions.NEWEST);
+                cluster(),
+                protocol,
+                nodes,
+                programs,
+                List.copyOf(administrators.keySet()),
+                initial.groups(),
+                initial.agreed(),
+                names,
+                Revisions.NEWEST);
         ConfigurationChecks.ofApprovals(first.settings(), administrators.size());
         ConfigurationChecks.ofPriorities(first.settings(), first.roster());
         ConfigurationChecks.ofProtocol(protocol, first.genesis(), first.settings());

@@ -457,15 +457,7 @@ public final class RunningNode extends HostedNode {
         configuration().roster().members().stream()
                 .filter(member -> member.node() != id())
                 .forEach(member -> nodes.add(ClusterFile.entry(member)));
-        return new ClusterFile(
-                        present.id(),
-                        present.protocol(),
-                        nodes,
-                        present.clients(),
-                        present.admins(),
-                        present.groups(),
-                        present.settings())
-                .withRevision(present.revision());
+        return present.withNodes(nodes);
     }
 
     /** This node, with the address on which it listens. */

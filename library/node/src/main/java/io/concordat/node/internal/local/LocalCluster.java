@@ -77,17 +77,18 @@ public record LocalCluster(
             }
         });
         ClusterFile file = new ClusterFile(
-                        id,
-                        protocol,
-                        members().stream()
-                                .map(member -> new NodeEntry(
-                                        member, "", 0, 0, key(member).publicKey()))
-                                .toList(),
-                        List.of(Ed25519Key.ofSeed(clientSeed).publicKey()),
-                        List.of(Ed25519Key.ofSeed(adminSeed).publicKey()),
-                        groups,
-                        PbftDefences.ofNewCluster(Settings.of(agreed), protocol, memberSeeds.size(), revision))
-                .withRevision(revision);
+                id,
+                protocol,
+                members().stream()
+                        .map(member ->
+                                new NodeEntry(member, "", 0, 0, key(member).publicKey()))
+                        .toList(),
+                List.of(Ed25519Key.ofSeed(clientSeed).publicKey()),
+                List.of(Ed25519Key.ofSeed(adminSeed).publicKey()),
+                groups,
+                PbftDefences.ofNewCluster(Settings.of(agreed), protocol, memberSeeds.size(), revision),
+                new TreeMap<>(),
+                revision);
         ConfigurationChecks.ofApprovals(file.settings(), 1);
         ConfigurationChecks.ofPriorities(file.settings(), file.roster());
         return file;

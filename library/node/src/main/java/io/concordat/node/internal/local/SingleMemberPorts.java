@@ -68,15 +68,7 @@ public final class SingleMemberPorts {
         ClusterFile first = local.first();
         Ed25519Key key = cluster.key(SingleMemberFile.MEMBER);
         NodeEntry self = new NodeEntry(SingleMemberFile.MEMBER, at.host(), at.port(), at.port() + 1, key.publicKey());
-        ClusterFile withPorts = new ClusterFile(
-                        first.id(),
-                        first.protocol(),
-                        List.of(self),
-                        first.clients(),
-                        first.admins(),
-                        first.groups(),
-                        first.settings())
-                .withRevision(first.revision());
+        ClusterFile withPorts = first.withNodes(List.of(self));
         // The limits stay, because the logs were executed under them.
         long heap = new HeapDemand(first.settings(), first.groups().size()).heap();
         Map<String, String> own = heap > ConfigKeys.bytes(Settings.NONE, "jvm.heap")

@@ -141,8 +141,7 @@ public final class ServiceFronts implements AutoCloseable {
             List<ClusterFile.NodeEntry> nodes = now.nodes().stream()
                     .map(entry -> entry.node() == moved.node() ? moved : entry)
                     .toList();
-            ClusterFile later = new ClusterFile(
-                    now.id(), now.protocol(), nodes, now.clients(), now.admins(), now.groups(), now.settings());
+            ClusterFile later = now.withNodes(nodes);
             return new Around(node, group, () -> later, voters, fronts);
         }
 

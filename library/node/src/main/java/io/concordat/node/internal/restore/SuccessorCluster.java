@@ -97,7 +97,16 @@ public final class SuccessorCluster {
         }
         ConfigurationChecks.ofStart(next);
         // The file has no floor, because clients of release 0.3 refuse a key that they do not know.
-        this.first = new ClusterFile(Bytes.wrap(id), "", List.of(), List.of(), List.of(), List.of(), Settings.NONE)
+        this.first = new ClusterFile(
+                        Bytes.wrap(id),
+                        "",
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Settings.NONE,
+                        new TreeMap<>(),
+                        Revisions.OLDEST)
                 .at(origin)
                 .withNames(names(members));
         this.floor = floor;

@@ -43,7 +43,9 @@ class NewHomeTest {
             List.of(),
             List.of(client.key().publicKey()),
             List.of(new ClusterFile.GroupEntry(0, "main", List.of("counter"))),
-            Settings.NONE);
+            Settings.NONE,
+            new TreeMap<>(),
+            Revisions.OLDEST);
 
     @Test
     void afterAFailureAtAnyStepNoNodeStartsAndAnotherAttemptWritesEverything(@TempDir Path root) throws Exception {

@@ -2,6 +2,7 @@ package io.concordat.node.internal.forming;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.NodeEntry;
@@ -58,8 +59,16 @@ final class SimulatedFounders {
         List<NodeEntry> nodes = IntStream.range(0, keys.size())
                 .mapToObj(i -> new NodeEntry(i + 1, "h" + i, 1, 2, keys.get(i)))
                 .toList();
-        ClusterFile first =
-                new ClusterFile(bytes(id, 16), "raft", nodes, List.of(), List.of(), List.of(), Settings.NONE);
+        ClusterFile first = new ClusterFile(
+                bytes(id, 16),
+                "raft",
+                nodes,
+                List.of(),
+                List.of(),
+                List.of(),
+                Settings.NONE,
+                new TreeMap<>(),
+                Revisions.OLDEST);
         return new FormingAnswer.Formed(first, first.history());
     }
 
