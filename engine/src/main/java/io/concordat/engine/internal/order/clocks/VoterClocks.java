@@ -17,8 +17,9 @@ final class VoterClocks {
     private final long[] sorted;
     private final int voters;
 
+    /** Keeps and sorts {@code heard}. */
     VoterClocks(long[] heard, int voters) {
-        this.sorted = heard.clone();
+        this.sorted = heard;
         this.voters = voters;
         Arrays.sort(sorted);
     }
