@@ -6,7 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.cli.bench.Bench.BenchPlan;
 import io.concordat.cli.lock.LockCalls;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.counter.CounterClient;
@@ -41,7 +41,7 @@ final class BenchWorkload {
     private static final int AT_ONCE = 1_000;
 
     private final BenchPlan plan;
-    private final List<ClusterClient> clients;
+    private final List<ClientCore> clients;
     private final String run = Long.toHexString(ThreadLocalRandom.current().nextLong());
     private final List<ClientSession> sessions = new ArrayList<>();
     private final List<CounterClient> counters = new ArrayList<>();
@@ -55,7 +55,7 @@ final class BenchWorkload {
     private final AtomicLongArray acknowledged;
 
     /** Sessions are dealt out to {@code clients} in turn. */
-    BenchWorkload(BenchPlan plan, List<ClusterClient> clients) {
+    BenchWorkload(BenchPlan plan, List<ClientCore> clients) {
         this.plan = plan;
         this.acknowledged = new AtomicLongArray(plan.keys());
         this.clients = clients;
@@ -76,7 +76,7 @@ final class BenchWorkload {
             }
         }
         for (LockCalls calls : locks) {
-            ClusterClient client = client(sessions.size());
+            ClientCore client = client(sessions.size());
             ClientSession session = calls.session();
             sessions.add(session);
             counters.add(CounterClient.mounted(ServiceLink.of(
@@ -85,7 +85,7 @@ final class BenchWorkload {
         }
     }
 
-    private ClusterClient client(int session) {
+    private ClientCore client(int session) {
         return clients.get(session % clients.size());
     }
 
@@ -181,7 +181,7 @@ final class BenchWorkload {
      * Takes {@code held} locks in a session of their own, and lets {@code waiters} wait for some of them, beside what
      * is measured. Returns when all are held and all wait.
      */
-    static void hold(ClusterClient client, int held, int waiters, Duration timeout) throws InterruptedException {
+    static void hold(ClientCore client, int held, int waiters, Duration timeout) throws InterruptedException {
         if (held > 0) {
             LockCalls calls = new LockCalls(client, Duration.ofMinutes(10), timeout);
             String prefix =

@@ -1,6 +1,6 @@
 package io.concordat.cli.bench;
 
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,14 +23,14 @@ final class ServerStatistics {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
     private static final long PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final ClusterClient client;
+    private final ClientCore client;
     /** Of each node, one for each of its processes. */
     private final SortedMap<Integer, List<Span>> spans = new TreeMap<>();
 
     private record Span(StatusReply first, StatusReply last) {}
 
     /** Asks the nodes for the first time. */
-    ServerStatistics(ClusterClient client) {
+    ServerStatistics(ClientCore client) {
         this.client = client;
         ask(true).join();
     }

@@ -3,8 +3,8 @@ package io.concordat.cli.cluster;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.StatePoint;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.remote.internal.connection.ClusterConnection;
 import io.concordat.runtime.internal.StatusConditions;
@@ -38,7 +38,7 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
     public record Answer(@Nullable StatusReply status, String error) {}
 
     public static ClusterStatus ask(ClusterConnection connection, Duration timeout) {
-        ClusterClient client = connection.client();
+        ClientCore client = connection.client();
         ClusterStatus now =
                 new ClusterStatus(new TreeMap<>()).again(client, client.allMembers(), 0, Duration.ZERO, timeout);
         long deadline = System.nanoTime() + COMMON_INDEX_WAIT.toNanos();
@@ -57,13 +57,13 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
     }
 
     /** Cheap for the nodes, and answered also while a state machine is blocked. */
-    static ClusterStatus withoutHashes(ClusterClient client, List<Integer> nodes, Duration timeout) {
+    static ClusterStatus withoutHashes(ClientCore client, List<Integer> nodes, Duration timeout) {
         return new ClusterStatus(new TreeMap<>()).again(client, nodes, Long.MAX_VALUE, Duration.ZERO, timeout);
     }
 
     /** Asks {@code nodes} once more, and keeps the last answers of the others. */
     private ClusterStatus again(
-            ClusterClient client, List<Integer> nodes, long index, Duration wait, Duration timeout) {
+            ClientCore client, List<Integer> nodes, long index, Duration wait, Duration timeout) {
         TreeMap<Integer, CompletableFuture<StatusReply>> asked = new TreeMap<>();
         nodes.forEach(n -> asked.put(n, client.status(n, index, wait, timeout)));
         TreeMap<Integer, Answer> all = new TreeMap<>(answers);

@@ -1,7 +1,7 @@
 package io.concordat.cli.cluster;
 
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.node.internal.launch.NodeProcesses;
 import io.concordat.runtime.internal.Logs;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ final class EarlyClient implements NodeProcesses.LaunchCustomizer, AutoCloseable
         }
     }
 
-    private void dial(ClusterClient client, int node) {
+    private void dial(ClientCore client, int node) {
         if (!taken) {
             var unused = ServiceWait.askStatus(client, node, TIMEOUT).exceptionally(refused -> {
                 CompletableFuture.delayedExecutor(REDIAL_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)

@@ -4,7 +4,7 @@ import io.concordat.api.Condition;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.json.Json;
 import io.concordat.remote.internal.Protocols;
@@ -55,7 +55,7 @@ record GroupHealth(@Nullable CommandFailed failure, List<Reported> conditions) {
 
     static GroupHealth ask(ClientOptions target) {
         try (ClusterConnection connection = target.connect()) {
-            ClusterClient client = connection.client();
+            ClientCore client = connection.client();
             CommandFailed failure = tryWrite(client, target.timeout());
             List<Reported> reported = new ArrayList<>();
             Duration wait = target.timeout().compareTo(STATUS_WAIT) < 0 ? target.timeout() : STATUS_WAIT;
@@ -100,7 +100,7 @@ record GroupHealth(@Nullable CommandFailed failure, List<Reported> conditions) {
     }
 
     /** Opens and closes a session: on a full disk, for example, reads succeed and writes do not. */
-    private static @Nullable CommandFailed tryWrite(ClusterClient client, Duration timeout) {
+    private static @Nullable CommandFailed tryWrite(ClientCore client, Duration timeout) {
         try {
             ClientOptions.close(ClientOptions.await(client.openSession(SESSION, timeout), timeout));
             return null;

@@ -6,7 +6,7 @@ import io.concordat.change.internal.PurgeState;
 import io.concordat.change.internal.Release;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.internal.PlainText;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -38,7 +38,7 @@ final class GroupPurge {
 
     private static final String PAGE = "docs/operate/disks.md#erase-a-deleted-value";
 
-    private final ClusterClient client;
+    private final ClientCore client;
     private final long index;
     private final PurgeWait wait;
     private final Consumer<String> warnings;
@@ -51,7 +51,7 @@ final class GroupPurge {
     private final Map<Integer, String> unfinished = new TreeMap<>();
 
     /** Purges what was deleted up to {@code index}. */
-    GroupPurge(ClusterClient client, long index, PurgeWait wait, Consumer<String> warnings) {
+    GroupPurge(ClientCore client, long index, PurgeWait wait, Consumer<String> warnings) {
         this.client = client;
         this.index = index;
         this.wait = wait;
@@ -78,7 +78,7 @@ final class GroupPurge {
     }
 
     /** Erases the entries that were dropped. All groups share the files of the log, so call it once, after them all. */
-    static void purgeLogs(ClusterClient client, PurgeWait wait, Consumer<String> warnings) {
+    static void purgeLogs(ClientCore client, PurgeWait wait, Consumer<String> warnings) {
         long id = new SecureRandom().nextLong();
         GroupPurge purge = new GroupPurge(client, 0, wait, warnings);
         purge.forEachMember(

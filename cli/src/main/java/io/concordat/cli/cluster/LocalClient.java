@@ -3,7 +3,7 @@ package io.concordat.cli.cluster;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.cli.ClientOptions;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.internal.launch.NodeProcesses;
@@ -40,11 +40,11 @@ final class LocalClient implements AutoCloseable {
         return epoch;
     }
 
-    ClusterClient firstGroup() {
+    ClientCore firstGroup() {
         return first.client();
     }
 
-    void forEachGroup(BiConsumer<String, ClusterClient> action) {
+    void forEachGroup(BiConsumer<String, ClientCore> action) {
         action.accept(groups.get(0), first.client());
         for (String group : groups.subList(1, groups.size())) {
             try (ClusterConnection connection = pool.connect(group)) {

@@ -10,7 +10,7 @@ import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.client.Administration;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
@@ -18,12 +18,12 @@ import java.util.function.Supplier;
 
 /** Asks one member for the steps of a purge. */
 final class PurgeSteps {
-    private final ClusterClient client;
+    private final ClientCore client;
     private final Duration timeout;
     final int node;
     final StatusReply status;
 
-    PurgeSteps(ClusterClient client, int node, StatusReply status, Duration timeout) {
+    PurgeSteps(ClientCore client, int node, StatusReply status, Duration timeout) {
         this.client = client;
         this.node = node;
         this.status = status;

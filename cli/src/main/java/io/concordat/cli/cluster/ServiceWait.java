@@ -5,7 +5,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.FileErrors;
@@ -32,7 +32,7 @@ final class ServiceWait {
         this.early = early;
     }
 
-    static CompletableFuture<StatusReply> askStatus(ClusterClient client, int node, Duration timeout) {
+    static CompletableFuture<StatusReply> askStatus(ClientCore client, int node, Duration timeout) {
         return client.status(node, NO_HASH, Duration.ZERO, timeout);
     }
 
@@ -59,7 +59,7 @@ final class ServiceWait {
         }
     }
 
-    private void awaitGroup(String group, ClusterClient client, Duration timeout) {
+    private void awaitGroup(String group, ClientCore client, Duration timeout) {
         try {
             requireEqualSettings(client);
             awaitQuery(client, timeout);
@@ -77,7 +77,7 @@ final class ServiceWait {
     }
 
     /** Nodes refuse a node whose settings differ from theirs. It refuses this client for the same reason. */
-    private void requireEqualSettings(ClusterClient client) {
+    private void requireEqualSettings(ClientCore client) {
         for (int node : processes.members()) {
             try {
                 ClientOptions.await(askStatus(client, node, STATUS_TIMEOUT), STATUS_TIMEOUT);
@@ -98,7 +98,7 @@ final class ServiceWait {
      * Returns when the group serves: a linearizable read needs all that a write needs, and changes nothing. Any answer
      * will do, also the one that there is no such service.
      */
-    private static void awaitQuery(ClusterClient client, Duration timeout) {
+    private static void awaitQuery(ClientCore client, Duration timeout) {
         Outcome outcome = ClientOptions.await(client.query(Services.prefix("health"), timeout), timeout);
         if (outcome instanceof Outcome.Refused refused) {
             throw CommandFailed.of(refused.code(), refused.message());
@@ -109,7 +109,7 @@ final class ServiceWait {
     }
 
     /** A learner follows no leader, and may need long to catch up. */
-    private void awaitJoined(ClusterClient client, int node, Duration timeout) {
+    private void awaitJoined(ClientCore client, int node, Duration timeout) {
         if (client.nodes().contains(node)) {
             Supplier<StatusReply> status = () -> ClientOptions.await(askStatus(client, node, timeout), timeout);
             new JoinWait(node, status, () -> processes.inUse(node)).await(timeout);

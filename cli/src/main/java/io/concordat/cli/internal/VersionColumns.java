@@ -3,9 +3,9 @@ package io.concordat.cli.internal;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.client.ClusterChanges;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.CodeVersion;
 import io.concordat.client.NodeVersions;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.node.internal.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ public final class VersionColumns {
     private VersionColumns() {}
 
     /** {@code client} is one of group 0. A node that does not answer in time gets no columns. */
-    public static VersionColumns ask(ClusterClient client, Collection<Integer> reachable, Duration timeout) {
+    public static VersionColumns ask(ClientCore client, Collection<Integer> reachable, Duration timeout) {
         ClusterChanges changes = ClusterChanges.through(client);
         List<CompletableFuture<NodeVersions>> asked =
                 reachable.stream().map(node -> changes.versions(node, timeout)).toList();

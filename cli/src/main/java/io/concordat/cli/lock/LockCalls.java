@@ -5,7 +5,8 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.SessionListener;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.json.Json;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Sends lock commands in a session of its own, in the name of any owner under the same client key. Thread-safe. */
-public final class LockCalls implements ClientSession.Listener {
+public final class LockCalls implements SessionListener {
     private static final Bytes PREFIX = Services.prefix(LockProvider.NAME);
 
     private final Duration timeout;
@@ -36,7 +37,7 @@ public final class LockCalls implements ClientSession.Listener {
     private @Nullable String lost;
 
     /** {@code expiry}: after so long without a command, the session ends. */
-    public LockCalls(ClusterClient client, Duration expiry, Duration timeout) {
+    public LockCalls(ClientCore client, Duration expiry, Duration timeout) {
         this.timeout = timeout;
         this.deadline = System.nanoTime() + timeout.toNanos();
         this.opening = client.openSession(expiry, timeout, this);

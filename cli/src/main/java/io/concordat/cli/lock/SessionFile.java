@@ -5,7 +5,7 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.Arguments;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.files.FileErrors;
 import io.concordat.net.SecretFile;
 import io.concordat.runtime.internal.Owner;
@@ -70,7 +70,7 @@ record SessionFile(Path file, @Nullable Bytes nonce, Duration expiry) {
                 .orElseThrow(() -> new IllegalArgumentException("no " + key));
     }
 
-    CompletableFuture<ClientSession> open(ClusterClient client, Duration timeout) {
+    CompletableFuture<ClientSession> open(ClientCore client, Duration timeout) {
         return nonce == null ? client.openSession(expiry, timeout) : client.openSession(nonce, expiry, timeout);
     }
 

@@ -23,7 +23,7 @@ import io.concordat.cli.gates.fixture.raft.CleanProtocol;
 import io.concordat.cli.gates.fixture.raft.ImpureProtocol;
 import io.concordat.cli.gates.fixture.storage.Wall;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.net.internal.text.SavedText;
 import io.concordat.runtime.internal.ControlCharacters;
 import io.concordat.runtime.internal.LibraryJar;
@@ -122,17 +122,6 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(LoggerFactory.class)
-                .check(ours);
-    }
-
-    @Test
-    void theInternalsOfTheClientDoNotUseItsFacades() {
-        noClasses()
-                .that()
-                .resideInAPackage("io.concordat.client.internal..")
-                .should()
-                .dependOnClassesThat()
-                .belongToAnyOf(ClusterClient.class, ClientSession.class)
                 .check(ours);
     }
 

@@ -3,6 +3,7 @@ package io.concordat.jepsen.workload;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.SessionListener;
 import io.concordat.error.ErrorCode;
 import io.concordat.jepsen.check.internal.Quotations;
 import io.concordat.jepsen.history.internal.Edn;
@@ -93,7 +94,7 @@ record CallWorkload(
     @Override
     public WorkloadClient open(ClusterConnection connection) throws InterruptedException {
         ClientSession session =
-                await(connection.client().openSession(SESSION_TIMEOUT, OPENING_TIMEOUT, ClientSession.Listener.NONE));
+                await(connection.client().openSession(SESSION_TIMEOUT, OPENING_TIMEOUT, SessionListener.NONE));
         return new Client(connect.apply(ServiceLink.of(
                 command -> session.submit(command, anyTimeout()),
                 query -> connection.client().query(query, anyNode(connection), anyTimeout()))));

@@ -3,7 +3,7 @@ package io.concordat.jepsen.broken;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.check.Verdict;
 import io.concordat.jepsen.cluster.LinkConditions;
@@ -124,7 +124,7 @@ class LostAddsTest {
             };
         }
 
-        private void loseAdds(ClusterClient client) {
+        private void loseAdds(ClientCore client) {
             for (Object key = toLose.poll(); key != null; key = toLose.poll()) {
                 ClientSession session = client.openSession(TIMEOUT, TIMEOUT).join();
                 CounterClient counters = CounterClient.mounted(ServiceLink.of(

@@ -32,8 +32,8 @@ public final class Administration {
         this.context = client.context;
     }
 
-    public static Administration through(ClusterClient client) {
-        return new Administration(client.core);
+    public static Administration through(ClientCore client) {
+        return new Administration(client);
     }
 
     public record Leadership(int leader, long term) {}

@@ -9,6 +9,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.ObservedCalls;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.feed.RemoteFeed;
 import io.concordat.client.internal.session.Sequence;
 import io.concordat.client.internal.session.SharedSession;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientGroup implements Group {
     private final String name;
-    private final ClusterClient client;
+    private final ClientCore client;
     private final SharedSession sessions;
     private final Duration timeout;
     private final int readsAt;
@@ -49,16 +50,16 @@ public final class ClientGroup implements Group {
         }
     }
 
-    public ClientGroup(String name, ClusterClient client, Duration timeToLive, Duration timeout) {
+    public ClientGroup(String name, ClientCore client, Duration timeToLive, Duration timeout) {
         this(name, client, () -> timeToLive, timeout);
     }
 
     /** {@code timeToLive} is asked whenever a session is opened. */
-    public ClientGroup(String name, ClusterClient client, Supplier<Duration> timeToLive, Duration timeout) {
+    public ClientGroup(String name, ClientCore client, Supplier<Duration> timeToLive, Duration timeout) {
         this.name = name;
-        client.core.context.groupName = name;
+        client.context.groupName = name;
         this.client = client;
-        this.sessions = new SharedSession(client.core.context, client.core.sessions, timeToLive);
+        this.sessions = new SharedSession(client.context, client.sessions, timeToLive);
         this.timeout = timeout;
         this.readsAt = 0;
         this.mapping = null;
@@ -100,7 +101,7 @@ public final class ClientGroup implements Group {
         if (node != 0 && !client.allMembers().contains(node)) {
             // The client's files may be older than the member.
             CompletableFuture<Boolean> asked = new CompletableFuture<>();
-            client.core.refresh.before(true, () -> asked.complete(true));
+            client.refresh.before(true, () -> asked.complete(true));
             Futures.await(asked, timeout);
             if (!client.allMembers().contains(node)) {
                 throw new IllegalArgumentException("no node " + node + "; there are " + client.allMembers());
@@ -126,11 +127,11 @@ public final class ClientGroup implements Group {
 
     /** From now on, {@code observer} gets the calls of all views of this group, and of the services on its client. */
     public void observeCalls(CallObserver observer) {
-        client.core.context.observed = new ObservedCalls(name, Objects.requireNonNull(observer, "observer"));
+        client.context.observed = new ObservedCalls(name, Objects.requireNonNull(observer, "observer"));
     }
 
     /** The client, for services that need sessions of their own. */
-    public ClusterClient client() {
+    public ClientCore client() {
         return client;
     }
 
@@ -147,7 +148,7 @@ public final class ClientGroup implements Group {
     }
 
     private CompletableFuture<Outcome> submitIn(@Nullable Sequence sequence, Bytes command) {
-        ObservedCalls observed = client.core.context.observed;
+        ObservedCalls observed = client.context.observed;
         return mapped(
                 command,
                 observed == null
@@ -162,18 +163,18 @@ public final class ClientGroup implements Group {
 
     @Override
     public Subscription listen(long afterIndex, Changes.Listener listener) {
-        return RemoteFeed.start(client.core, name, readsAt, afterIndex, listener);
+        return RemoteFeed.start(client, name, readsAt, afterIndex, listener);
     }
 
     @Override
     public CompletableFuture<Outcome> query(Bytes query) {
         if (readsAt == 0 && member != null && member.isUpToDateFollower()) {
             int own = member.node();
-            Supplier<CompletableFuture<Outcome>> call = () -> client.core.queryAtOwnFollower(query, own, timeout);
-            ObservedCalls observed = client.core.context.observed;
+            Supplier<CompletableFuture<Outcome>> call = () -> client.queryAtOwnFollower(query, own, timeout);
+            ObservedCalls observed = client.context.observed;
             return mapped(query, observed == null ? call.get() : observed.query(call));
         }
-        int node = readsAt == 0 && member != null && client.core.isLearner(member.node()) ? member.node() : readsAt;
+        int node = readsAt == 0 && member != null && client.isLearner(member.node()) ? member.node() : readsAt;
         return mapped(query, client().query(query, node, timeout));
     }
 
@@ -186,19 +187,19 @@ public final class ClientGroup implements Group {
         if (member == null && readsAt == 0) {
             return Group.super.queryStale(query, position);
         }
-        ObservedCalls observed = client.core.context.observed;
+        ObservedCalls observed = client.context.observed;
         return mapped(
                 query, observed == null ? stale(query, position) : observed.staleQuery(() -> stale(query, position)));
     }
 
     private CompletableFuture<Outcome> stale(Bytes query, long position) {
         return member == null
-                ? client.core.queryStale(query, position, readsAt, timeout)
+                ? client.queryStale(query, position, readsAt, timeout)
                 : member.queryStale(query, position, Durations.nanos(timeout));
     }
 
     @Override
     public long position() {
-        return client.core.context.position();
+        return client.context.position();
     }
 }

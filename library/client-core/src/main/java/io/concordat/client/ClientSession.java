@@ -2,11 +2,6 @@ package io.concordat.client;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.internal.ObservedCalls;
-import io.concordat.client.internal.Waiting;
-import io.concordat.client.internal.link.ClientContext;
-import io.concordat.client.internal.session.SessionCore;
-import io.concordat.client.internal.session.SessionReceiver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,80 +11,35 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread-safe; nothing here blocks. Few bundles are in flight. Commands submitted in the meantime form the next
  * bundle, so batches grow with the load. After a failure, all commands without a result are sent again in order.
  */
-public final class ClientSession {
-    final SessionCore core;
-    private final ClientContext context;
-
-    ClientSession(SessionCore core, ClientContext context) {
-        this.context = context;
-        this.core = core;
-    }
-
+public interface ClientSession {
     /** 16 bytes. Throws {@link IllegalStateException} before the session is open. */
-    public Bytes id() {
-        return core.id();
-    }
+    Bytes id();
 
     /**
      * 16 bytes with which another client of the same key can take over this session. Valid once it is open. After this
      * call the session is not ended with its client.
      */
-    public Bytes nonce() {
-        return core.nonce();
-    }
+    Bytes nonce();
 
     /**
      * How long the session lasts without a request. Valid once it is open. It may be less than what was asked for:
      * {@code limits.session-life-seconds} bounds it, and a session that is taken over keeps the time of its opening.
      */
-    public Duration timeToLive() {
-        return core.timeToLive();
-    }
+    Duration timeToLive();
 
     /** Whether the session accepts commands. */
-    public boolean usable() {
-        return core.usable();
-    }
+    boolean usable();
 
     /**
      * Executes {@code command} exactly once, after all commands submitted before it. The future always completes
      * normally: with the reply, with {@link Outcome.Refused} if the command was not and will not be executed, or after
      * {@code timeout} with {@link Outcome.Unknown} if it may have been executed.
      */
-    public CompletableFuture<Outcome> submit(Bytes command, Duration timeout) {
-        ObservedCalls observed = context.observed;
-        return observed == null ? core.submit(command, timeout) : observed.command(() -> core.submit(command, timeout));
-    }
+    CompletableFuture<Outcome> submit(Bytes command, Duration timeout);
 
     /**
      * Accepts no further commands, waits for results, then ends the session on the cluster. Completes normally after
      * {@code timeout} at the latest. A session that could not be ended expires.
      */
-    public CompletableFuture<Void> close(Duration timeout) {
-        return core.close(timeout);
-    }
-
-    static SessionReceiver receiver(Listener listener) {
-        Waiting waiting = listener instanceof Waiting atTimes ? atTimes : () -> true;
-        return listener == Listener.NONE
-                ? SessionReceiver.NONE
-                : new SessionReceiver(listener::event, listener::lost, waiting);
-    }
-
-    /** Receives a session's events. Called on the callbacks executor, one call at a time, in order. */
-    public interface Listener {
-        Listener NONE = new Listener() {
-            @Override
-            public void event(long number, Bytes event) {}
-
-            @Override
-            public void lost(String code) {}
-        };
-
-        /** Event {@code number} of this session: 1, 2, 3 …, each once. */
-        void event(long number, Bytes event);
-
-        /** The session has ended without being closed; {@code code} is the reason. The last call. */
-        void lost(String code);
-    }
+    CompletableFuture<Void> close(Duration timeout);
 }

@@ -43,9 +43,9 @@ public final class ClientShutdown {
      * and closes the clients. Waits three seconds at most for the cluster, also in an interrupted thread. Callbacks may
      * call it. Afterwards the runtimes may be closed.
      */
-    public static void closeAll(Collection<ClusterClient> clients) {
+    public static void closeAll(Collection<ClientCore> clients) {
         List<ClientShutdown> all =
-                clients.stream().map(client -> new ClientShutdown(client.core)).toList();
+                clients.stream().map(client -> new ClientShutdown(client)).toList();
         // Clients may share connections, so all finish a step before the next one begins.
         Futures.await(
                 Futures.all(all.stream().map(ClientShutdown::closeServices).toList()), SERVICES);

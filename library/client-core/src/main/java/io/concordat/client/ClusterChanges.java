@@ -93,13 +93,13 @@ public final class ClusterChanges {
      * {@code client} is an administrator's client of group 0 that follows epochs. Its dialer must pass on the answers
      * of all groups.
      */
-    public static ClusterChanges through(ClusterClient client) {
-        if (client.history().group() != client.core.context.setup.group()) {
+    public static ClusterChanges through(ClientCore client) {
+        if (client.history().group() != client.context.setup.group()) {
             throw new IllegalArgumentException(
                     "changes of the cluster need a client of group 0, but this is a client of group "
-                            + client.core.context.setup.group());
+                            + client.context.setup.group());
         }
-        return new ClusterChanges(client.core, member -> {}, Map.of(), Duration.ZERO);
+        return new ClusterChanges(client, member -> {}, Map.of(), Duration.ZERO);
     }
 
     /** While a change waits for a member, {@code listener} is called several times a second, as callbacks are. */

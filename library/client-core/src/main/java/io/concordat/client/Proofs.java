@@ -46,8 +46,8 @@ public final class Proofs {
         this.context = client.context;
     }
 
-    public static Proofs through(ClusterClient client) {
-        return new Proofs(client.core);
+    public static Proofs through(ClientCore client) {
+        return new Proofs(client);
     }
 
     /**

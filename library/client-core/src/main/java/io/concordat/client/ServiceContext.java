@@ -4,7 +4,9 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.ObservedCalls;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.ObservedSession;
 import io.concordat.client.internal.session.SessionCore;
+import io.concordat.client.internal.session.SessionListener;
 import io.concordat.config.Limits;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.time.Duration;
@@ -13,10 +15,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What the client of a service, such as locks, needs of a {@link ClusterClient}. Thread-safe; nothing here blocks.
+ * What the client of a service, such as locks, needs of a {@link ClientCore}. Thread-safe; nothing here blocks.
  *
  * @deprecated unsupported: it is exported only for the other modules of Concordat. Build a service on {@link
- *     io.concordat.api.Group} or {@link ClientSession}
+ *     io.concordat.api.Group} or {@link ObservedSession}
  */
 @Deprecated
 public final class ServiceContext {
@@ -26,8 +28,8 @@ public final class ServiceContext {
         this.client = client;
     }
 
-    public static ServiceContext of(ClusterClient client) {
-        return new ServiceContext(client.core);
+    public static ServiceContext of(ClientCore client) {
+        return new ServiceContext(client);
     }
 
     /** Those of the newest epoch that the client knows. They can change, so do not keep them. */
@@ -46,7 +48,7 @@ public final class ServiceContext {
     }
 
     /**
-     * Call it before sending a command, and the result after the reply: {@link ClusterClient#surplusNanos} of the epoch
+     * Call it before sending a command, and the result after the reply: {@link ClientCore#surplusNanos} of the epoch
      * that has executed the command, or more. A reply may come from a later epoch than the execution.
      */
     public LongSupplier surplusFromNow() {
@@ -67,26 +69,26 @@ public final class ServiceContext {
      * A session that takes commands at once, so that their timeouts include its opening. A command that it refuses with
      * SESSION_UNKNOWN may be submitted to a new one.
      */
-    public ClientSession startSession(Duration timeToLive, ClientSession.Listener listener) {
-        return new ClientSession(
-                client.sessions.start(timeToLive, ClientSession.receiver(listener), SessionCore.Use.ON_DEMAND),
+    public ObservedSession startSession(Duration timeToLive, SessionListener listener) {
+        return new ObservedSession(
+                client.sessions.start(timeToLive, listener.receiver(), SessionCore.Use.ON_DEMAND),
                 client.context);
     }
 
     /** Fails with {@link ClientException} if {@code session} is not open within {@code timeout}. */
-    public CompletableFuture<ClientSession> awaitOpen(ClientSession session, Duration timeout) {
-        return session.core.awaitOpen(session, timeout);
+    public CompletableFuture<ObservedSession> awaitOpen(ObservedSession session, Duration timeout) {
+        return session.core().awaitOpen(session, timeout);
     }
 
-    /** As {@link ClientSession#submit}, but ends after {@code inOutage} already if no quorum accepts connections. */
+    /** As {@link ObservedSession#submit}, but ends after {@code inOutage} already if no quorum accepts connections. */
     public CompletableFuture<Outcome> submit(
-            ClientSession session, Bytes command, Duration timeout, Duration inOutage) {
-        return observed(() -> session.core.submit(command, timeout, inOutage));
+            ObservedSession session, Bytes command, Duration timeout, Duration inOutage) {
+        return observed(() -> session.core().submit(command, timeout, inOutage));
     }
 
     /** For the renewal of a lease. It overtakes the session's unsent commands, so it must not depend on them. */
-    public CompletableFuture<Outcome> submitRenewal(ClientSession session, Bytes command, Duration timeout) {
-        return observed(() -> session.core.submitRenewal(command, timeout));
+    public CompletableFuture<Outcome> submitRenewal(ObservedSession session, Bytes command, Duration timeout) {
+        return observed(() -> session.core().submitRenewal(command, timeout));
     }
 
     private CompletableFuture<Outcome> observed(Supplier<CompletableFuture<Outcome>> command) {

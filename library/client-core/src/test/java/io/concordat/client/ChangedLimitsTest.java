@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.transport.Frame;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -134,7 +135,7 @@ class ChangedLimitsTest {
     @Test
     void anAnswerThatIsTooLongFailsOnlyIfNoLaterEpochAllowsIt() {
         ChangingNodes nodes = new ChangingNodes("raft", 1);
-        ClusterClient client = nodes.client();
+        ClientCore client = nodes.client();
         nodes.answersAreTooLong = true;
         CompletableFuture<Outcome> before = client.query(Bytes.EMPTY, LONG);
         nodes.run(SOON);

@@ -30,6 +30,7 @@ import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Release;
 import io.concordat.client.FakeNodes.Arrived;
 import io.concordat.client.internal.KnownEpochs;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.survey.Survey;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
@@ -138,7 +139,7 @@ final class ChangingNodes {
     }
 
     /** A client that knows only epoch 0. */
-    ClusterClient client() {
+    ClientCore client() {
         Roster roster = first.roster();
         ClientSetup setup = new ClientSetup(
                 CLUSTER,
@@ -152,7 +153,7 @@ final class ChangingNodes {
                 Limits.DEFAULTS,
                 ClientSetup.Timeouts.DEFAULTS,
                 roster.byzantine() ? ReplyRule.MATCHING : ReplyRule.LEADER);
-        return new ClusterClient(setup, new KnownEpochs(first, VERIFIER, ChangingNodes::limits));
+        return new ClientCore(setup, new KnownEpochs(first, VERIFIER, ChangingNodes::limits));
     }
 
     private static Limits limits(Configuration configuration) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.SessionListener;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import java.time.Duration;
@@ -19,7 +21,7 @@ final class ClientFixture {
 
     final VirtualRuntime runtime;
     final FakeNodes nodes;
-    final ClusterClient client;
+    final ClientCore client;
     final List<String> received = new ArrayList<>();
 
     ClientFixture() {
@@ -33,7 +35,7 @@ final class ClientFixture {
     ClientFixture(long seed, Limits limits, List<Integer> members, ReplyRule replies) {
         runtime = new VirtualRuntime(seed);
         nodes = new FakeNodes(runtime);
-        client = new ClusterClient(new ClientSetup(
+        client = new ClientCore(new ClientSetup(
                 Bytes.wrap(new byte[16]),
                 0,
                 members,
@@ -48,7 +50,7 @@ final class ClientFixture {
     }
 
     ClientSession openSession() {
-        CompletableFuture<ClientSession> opened = client.openSession(TTL, LONG, new ClientSession.Listener() {
+        CompletableFuture<ClientSession> opened = client.openSession(TTL, LONG, new SessionListener() {
             @Override
             public void event(long number, Bytes event) {
                 received.add(number + " " + event.toUtf8());

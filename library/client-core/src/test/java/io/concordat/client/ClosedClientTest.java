@@ -3,6 +3,7 @@ package io.concordat.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ClosedClientTest {
     private final ThreadRuntime runtime = new ThreadRuntime("test");
     private final ExecutorService callbacks = Executors.newSingleThreadExecutor();
-    private final ClusterClient client = new ClusterClient(new ClientSetup(
+    private final ClientCore client = new ClientCore(new ClientSetup(
             Bytes.wrap(new byte[16]),
             0,
             List.of(1, 2, 3),

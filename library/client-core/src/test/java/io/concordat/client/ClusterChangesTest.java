@@ -17,6 +17,7 @@ import io.concordat.change.internal.Objection;
 import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Revisions;
 import io.concordat.change.internal.Succession;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.survey.Survey;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
@@ -38,7 +39,7 @@ class ClusterChangesTest {
     private static final MemberAddress FIFTH = new MemberAddress("h5", 1, 2);
 
     private ChangingNodes nodes;
-    private ClusterClient client;
+    private ClientCore client;
     private ClusterChanges changes;
 
     @BeforeEach

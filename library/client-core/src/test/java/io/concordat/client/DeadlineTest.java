@@ -8,9 +8,11 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.client.internal.session.ObservedSession;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.session.SessionListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,13 +73,13 @@ class DeadlineTest {
     @Test
     void aKnownOutageEndsACommandEarlyButASlowNodeDoesNot() {
         ServiceContext context = ServiceContext.of(world.client);
-        ClientSession session = context.startSession(TTL, ClientSession.Listener.NONE);
+        ClientSession session = context.startSession(TTL, SessionListener.NONE);
         stopAllNodes();
-        CompletableFuture<Outcome> early = context.submit(session, X, LONG, ofMillis(200));
+        CompletableFuture<Outcome> early = context.submit((ObservedSession) session, X, LONG, ofMillis(200));
         world.runtime.run(ofMillis(201));
         assertRefused(early, "NO_QUORUM");
         startAllNodes();
-        CompletableFuture<Outcome> slow = context.submit(session, X, LONG, ofMillis(200));
+        CompletableFuture<Outcome> slow = context.submit((ObservedSession) session, X, LONG, ofMillis(200));
         world.runtime.run(ofSeconds(1));
         assertThat(slow).isNotDone();
     }

@@ -13,6 +13,8 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.SessionListener;
 import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.transport.Frame;
@@ -32,7 +34,7 @@ class FollowingEpochsTest {
 
     private final List<String> events = new ArrayList<>();
     private ChangingNodes nodes;
-    private ClusterClient client;
+    private ClientCore client;
 
     private ClientSession start(String protocol) {
         nodes = new ChangingNodes(protocol, 4);
@@ -41,7 +43,7 @@ class FollowingEpochsTest {
 
     private ClientSession connect(Duration within) {
         client = nodes.client();
-        CompletableFuture<ClientSession> opened = client.openSession(TTL, LONG, new ClientSession.Listener() {
+        CompletableFuture<ClientSession> opened = client.openSession(TTL, LONG, new SessionListener() {
             @Override
             public void event(long number, Bytes event) {
                 events.add(event.toUtf8());

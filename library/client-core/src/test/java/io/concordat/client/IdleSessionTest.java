@@ -35,7 +35,7 @@ class IdleSessionTest {
         nodes.down.clear();
         nodes.crash(2);
         world.runtime.run(Duration.ofMillis(110));
-        assertThat(world.client.core.connections.isOpen(1)).isTrue();
+        assertThat(world.client.connections.isOpen(1)).isTrue();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.session.Sequence;
 import io.concordat.client.internal.session.SharedSession;
 import io.concordat.config.Limits;
@@ -21,7 +22,7 @@ class NextSessionTest {
     private final VirtualRuntime runtime = new VirtualRuntime(7);
     private final FakeNodes nodes = new FakeNodes(runtime);
     private final Deque<Runnable> callbacks = new ArrayDeque<>();
-    private final ClusterClient client = new ClusterClient(new ClientSetup(
+    private final ClientCore client = new ClientCore(new ClientSetup(
             Bytes.wrap(new byte[16]),
             0,
             List.of(1, 2, 3),
@@ -70,7 +71,7 @@ class NextSessionTest {
 
     @Test
     void aSequenceEndsWithACommandThatCannotMoveAgain() {
-        SharedSession session = new SharedSession(client.core.context, client.core.sessions, () -> ClientFixture.TTL);
+        SharedSession session = new SharedSession(client.context, client.sessions, () -> ClientFixture.TTL);
         Sequence sequence = new Sequence();
         CompletableFuture<Outcome> first = session.submit(sequence, Bytes.utf8("1"), ClientFixture.LONG);
         endSession();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.Limits;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +19,8 @@ import org.junit.jupiter.api.Test;
 class OwnFollowerReadsTest {
     private static final Duration SOON = Duration.ofMillis(200);
 
-    private static CompletableFuture<Outcome> read(ClusterClient client) {
-        return client.core.queryAtOwnFollower(Bytes.utf8("q"), 2, LONG);
+    private static CompletableFuture<Outcome> read(ClientCore client) {
+        return client.queryAtOwnFollower(Bytes.utf8("q"), 2, LONG);
     }
 
     @Test
@@ -33,7 +34,7 @@ class OwnFollowerReadsTest {
     @Test
     void aReadMovesToAllVotersWhenTheGroupChangesToPbft() {
         ChangingNodes nodes = new ChangingNodes("raft", 4);
-        ClusterClient client = nodes.client();
+        ClientCore client = nodes.client();
         nodes.handOver(next -> next.withProtocol("pbft"));
         CompletableFuture<Outcome> read = read(client);
         nodes.run(SOON);

@@ -8,6 +8,7 @@ import io.concordat.api.Outcome;
 import io.concordat.api.Subscription;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Roster;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.feed.internal.FeedBatch;
 import io.concordat.feed.internal.FeedPage;
@@ -91,7 +92,7 @@ class RemoteFeedTest {
     void anOutageLongAgoDoesNotCountAsAReplacement() {
         nodes = new ChangingNodes("raft", 3);
         replaceClusterExceptAt(2, 3);
-        ClusterClient client = nodes.client();
+        ClientCore client = nodes.client();
         for (int outage = 0; outage < 2; outage++) {
             CompletableFuture<Outcome> call = client.query(Bytes.EMPTY, Duration.ofSeconds(2));
             nodes.run(Duration.ofSeconds(20));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Condition;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.Waiting;
+import io.concordat.client.internal.session.SessionListener;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import java.time.Duration;
@@ -21,7 +22,7 @@ class RollCallTest {
     private final ClientFixture world = new ClientFixture();
     private final FakeNodes nodes = world.nodes;
 
-    private static final class AtTimes implements ClientSession.Listener, Waiting {
+    private static final class AtTimes implements SessionListener, Waiting {
         @Override
         public boolean waits() {
             return false;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class SequenceTest {
     private final ClientFixture world = new ClientFixture();
     private final SharedSession session =
-            new SharedSession(world.client.core.context, world.client.core.sessions, () -> ClientFixture.TTL);
+            new SharedSession(world.client.context, world.client.sessions, () -> ClientFixture.TTL);
     private final List<String> executed = new ArrayList<>();
     private final List<Outcome> outcomes = new ArrayList<>();
     private int mostOpen;

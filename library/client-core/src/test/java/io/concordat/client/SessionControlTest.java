@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
+import io.concordat.client.internal.session.SessionListener;
 import io.concordat.error.ErrorCode;
 import java.time.Duration;
 import java.util.List;
@@ -166,7 +167,7 @@ class SessionControlTest {
     void aSessionThatIsClosedBeforeItOpensStillExecutesItsCommands() {
         nodes.opens = false;
         ClientSession session =
-                ServiceContext.of(world.client).startSession(ClientFixture.TTL, ClientSession.Listener.NONE);
+                ServiceContext.of(world.client).startSession(ClientFixture.TTL, SessionListener.NONE);
         CompletableFuture<Outcome> outcome = submit(session, "a");
         CompletableFuture<Void> closed = session.close(ClientFixture.LONG);
         world.settle();

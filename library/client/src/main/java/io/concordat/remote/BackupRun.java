@@ -6,8 +6,8 @@ import io.concordat.change.internal.Revisions;
 import io.concordat.client.Administration;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientShutdown;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.Durations;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.files.BackupHead;
@@ -99,7 +99,7 @@ record BackupRun(ClientResources resources, Supplier<Configuration> configuratio
             throws IOException {
         SortedMap<String, Long> indexes = new TreeMap<>();
         for (GroupDefinition group : present.groups()) {
-            ClusterClient client = resources.newClient(group.id(), resources.newConnections(), resources.callbacks());
+            ClientCore client = resources.newClient(group.id(), resources.newConnections(), resources.callbacks());
             Map<Integer, String> dropped = Map.of();
             try {
 

@@ -11,8 +11,8 @@ import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.StoredSnapshots;
 import io.concordat.client.Administration;
 import io.concordat.client.ClientException;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.Durations;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.time.Duration;
@@ -38,7 +38,7 @@ final class CommonSnapshot {
     private static final long POLL_NANOS = 20_000_000;
     private static final long ROUND_NANOS = 250_000_000;
 
-    private final ClusterClient client;
+    private final ClientCore client;
     private final Administration nodes;
     private final Configuration configuration;
     private final GroupDefinition group;
@@ -81,7 +81,7 @@ final class CommonSnapshot {
         }
     }
 
-    CommonSnapshot(ClusterClient client, Configuration configuration, GroupDefinition group, Duration timeout) {
+    CommonSnapshot(ClientCore client, Configuration configuration, GroupDefinition group, Duration timeout) {
         this.client = client;
         this.nodes = Administration.through(client);
         this.configuration = configuration;

@@ -21,13 +21,13 @@ import io.concordat.client.Administration;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientShutdown;
 import io.concordat.client.ClusterChanges;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.MemberAddress;
 import io.concordat.client.MemberProgress;
 import io.concordat.client.NodeVersions;
 import io.concordat.client.PendingChange;
 import io.concordat.client.UpgradeOption;
 import io.concordat.client.UpgradePlan;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
@@ -83,7 +83,7 @@ public final class ConcordatAdmin implements AutoCloseable {
     private final ClusterChanges changes;
     private final Duration timeout;
 
-    private record Connected(ClientResources resources, ClusterClient client, AtomicBoolean closed) {}
+    private record Connected(ClientResources resources, ClientCore client, AtomicBoolean closed) {}
 
     private ConcordatAdmin(Connected connected, ClusterChanges changes, Duration timeout) {
         this.connected = connected;
@@ -93,7 +93,7 @@ public final class ConcordatAdmin implements AutoCloseable {
 
     static ConcordatAdmin of(KnownCluster cluster, ClientIdentity identity, Duration timeout) {
         ClientResources resources = new ClientResources(cluster, identity, 1);
-        ClusterClient client = resources.newClientOfAllGroups();
+        ClientCore client = resources.newClientOfAllGroups();
         return new ConcordatAdmin(
                 new Connected(resources, client, new AtomicBoolean()), ClusterChanges.through(client), timeout);
     }

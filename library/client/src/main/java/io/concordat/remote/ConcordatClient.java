@@ -6,9 +6,9 @@ import io.concordat.api.Group;
 import io.concordat.api.TypedGroup;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClusterChanges;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.MemberStatus;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
@@ -198,7 +198,7 @@ public final class ConcordatClient implements AutoCloseable {
     /** As {@link #status()}. A node that does not answer within {@code limit} counts as unreachable. */
     public CompletableFuture<ClusterStatus> status(Duration limit) {
         ClusterFile present = groups.resources().present();
-        ClusterClient first = clientGroup(present.groups().get(0).name()).client();
+        ClientCore first = clientGroup(present.groups().get(0).name()).client();
         long epoch = first.epoch();
         return statusIn(present, limit).thenCompose(status -> {
             if (status.members().stream().allMatch(member -> member.epoch() <= epoch)) {

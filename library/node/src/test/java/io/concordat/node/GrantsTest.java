@@ -10,7 +10,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.remote.ConcordatAdmin;
@@ -72,7 +72,7 @@ class GrantsTest {
                 PATIENCE);
     }
 
-    private static ClusterClient ofMain(ConcordatClient client) {
+    private static ClientCore ofMain(ConcordatClient client) {
         return ((ClientGroup) client.group("main")).client();
     }
 
@@ -101,7 +101,7 @@ class GrantsTest {
     void theClientOfAnyGroupFollowsTheLimits() throws Exception {
         admin.set(LIFE, "3600");
         try (ConcordatClient client = connect()) {
-            ClusterClient tickets = ((ClientGroup) client.group("tickets")).client();
+            ClientCore tickets = ((ClientGroup) client.group("tickets")).client();
             ClientSession session =
                     tickets.openSession(Duration.ofDays(40), PATIENCE).get(60, SECONDS);
             assertThat(session.timeToLive()).isEqualTo(ofMinutes(60));

@@ -13,7 +13,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.Revisions;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.crypto.Envelope;
 import io.concordat.pbft.PbftMessage;
 import io.concordat.simulation.CrowdedCluster.Member;
@@ -132,7 +132,7 @@ class ChangedCodeTest {
         allReport("version()");
         assertThat(cluster.await(early)).isInstanceOf(Outcome.Refused.class);
         assertThat(published).contains(TOLD).doesNotContain(REWRITTEN);
-        ClusterClient caller = cluster.client(0);
+        ClientCore caller = cluster.client(0);
         CompletableFuture<String> error = caller.openSession(Duration.ofSeconds(60), Duration.ofSeconds(3))
                 .handle((session, failure) -> String.valueOf(failure));
         assertThat(cluster.await(error))
@@ -210,7 +210,7 @@ class ChangedCodeTest {
     void statusShowsNoHashOfAStateThatTheSavedOneWillReplace() {
         sell("raft", Map.of());
         cluster.pass(1_000);
-        ClusterClient operator = cluster.client(0);
+        ClientCore operator = cluster.client(0);
         StatusReply before = cluster.await(operator.status(1, 0, CrowdedCluster.LONG));
         cluster.members.forEach(this::stop);
         fixed = true;

@@ -17,7 +17,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Revisions;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;
 import io.concordat.engine.internal.execution.feed.ChangeFeed;
@@ -211,7 +211,7 @@ final class CrowdedCluster {
         return world.machines.client(0);
     }
 
-    ClusterClient client(int group) {
+    ClientCore client(int group) {
         return world.newClient(
                 new Incarnation(clientMachine(), 1, "client"),
                 world.plan.signatures.signer(clientMachine()),
@@ -221,13 +221,13 @@ final class CrowdedCluster {
 
     /** In a session of its own, which ends. See {@link Alarm} for the commands. */
     CompletableFuture<Outcome> submit(int group, String command) {
-        ClusterClient client = client(group);
+        ClientCore client = client(group);
         return client.openSession(Duration.ofSeconds(60), LONG)
                 .thenCompose(session -> session.submit(Bytes.utf8(command), LONG)
                         .thenCompose(outcome -> close(client, session).thenApply(closed -> outcome)));
     }
 
-    private static CompletableFuture<Void> close(ClusterClient client, ClientSession session) {
+    private static CompletableFuture<Void> close(ClientCore client, ClientSession session) {
         return session.close(LONG).thenRun(client::close);
     }
 

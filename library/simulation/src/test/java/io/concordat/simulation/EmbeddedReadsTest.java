@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.simulation.internal.clients.EmbeddedMember;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.time.Duration;
@@ -151,7 +151,7 @@ class EmbeddedReadsTest {
     @Test
     void readsOverlapAtOnceWhenADistantLeaderReplacesANearOne() {
         start(0, 20);
-        ClusterClient client = cluster.client(0);
+        ClientCore client = cluster.client(0);
         delay(own.number, leader, 0);
         delay(leader, own.number, 0);
         reads(5);
@@ -169,7 +169,7 @@ class EmbeddedReadsTest {
         assertThat(slowdownAtTheFollower(cluster.client(0))).isLessThan(1.15);
     }
 
-    private double slowdownAtTheFollower(ClusterClient client) {
+    private double slowdownAtTheFollower(ClientCore client) {
         return new SpacedCalls(cluster.world, () -> client.query(Bytes.EMPTY, own.number, CrowdedCluster.LONG))
                 .slowdown(MILLI / 5);
     }

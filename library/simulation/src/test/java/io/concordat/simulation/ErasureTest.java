@@ -16,7 +16,7 @@ import io.concordat.change.internal.PurgeReport;
 import io.concordat.change.internal.PurgeState;
 import io.concordat.change.internal.StoredSnapshots;
 import io.concordat.client.Administration;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.engine.internal.log.disk.InMemoryFolder;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
@@ -36,7 +36,7 @@ class ErasureTest {
 
     private Bytes command = SECRET;
     private ScriptedChanges script;
-    private ClusterClient client;
+    private ClientCore client;
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "pbft"})

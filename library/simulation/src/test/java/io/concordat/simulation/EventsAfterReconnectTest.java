@@ -9,6 +9,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.SessionListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ class EventsAfterReconnectTest {
         for (CrowdedCluster.Member member : cluster.members) {
             cluster.world.network.link(leader, member.number).distance(30_000_000, 0);
         }
-        ClientSession listening = cluster.await(cluster.client(0).openSession(LONG, LONG, new ClientSession.Listener() {
+        ClientSession listening = cluster.await(cluster.client(0).openSession(LONG, LONG, new SessionListener() {
             @Override
             public void event(long number, Bytes event) {
                 received.add(number);

@@ -3,7 +3,7 @@ package io.concordat.simulation;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
 import java.time.Duration;
 import java.util.HashMap;
@@ -59,7 +59,7 @@ final class FaultyClients {
 
         @Override
         public CompletableFuture<Outcome> query(
-                ClusterClient client, Bytes query, int node, Duration timeout, long nanos) {
+                ClientCore client, Bytes query, int node, Duration timeout, long nanos) {
             Cached known = cached.get(query);
             if (known != null && nanos - known.nanos() < FRESH) {
                 return CompletableFuture.completedFuture(known.outcome());

@@ -10,7 +10,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.raft.RaftFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ class LargeTransfersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private CrowdedCluster cluster;
-    private ClusterClient client;
+    private ClientCore client;
     private ClientSession session;
     private int queries;
     private int largestCommand;
@@ -69,7 +69,7 @@ class LargeTransfersTest {
         session = open(client);
     }
 
-    private ClientSession open(ClusterClient of) {
+    private ClientSession open(ClientCore of) {
         return cluster.await(of.openSession(Duration.ofHours(1), TIMEOUT));
     }
 

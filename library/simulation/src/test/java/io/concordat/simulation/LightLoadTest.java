@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Independent callers beside the leader of an almost idle group, whose members are a round trip of 20 ms apart. */
 class LightLoadTest {
     private CrowdedCluster cluster;
-    private ClusterClient client;
+    private ClientCore client;
     private int leader;
 
     private void start(String protocol) {

@@ -7,7 +7,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
 import io.concordat.client.ClientSetup;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
 import io.concordat.raft.RaftFactory;
@@ -114,7 +114,7 @@ class LimiterOverDataCentresTest {
         private final Incarnation incarnation;
         private final ServiceLink link = ServiceLink.of(this::submit, this::query);
         private final Decider limiter;
-        private final ClusterClient client;
+        private final ClientCore client;
         private final long machine;
         private long commands;
         private @Nullable ClientSession session;
@@ -126,7 +126,7 @@ class LimiterOverDataCentresTest {
             incarnation = new Incarnation(machine, 1, "client-" + machine);
             Signer key = cluster.plan.signatures.signer(machine);
             NodeClock clock = new NodeClock(cluster.time, machine);
-            client = new ClusterClient(new ClientSetup(
+            client = new ClientCore(new ClientSetup(
                     cluster.context.cluster(),
                     SimulatedCluster.GROUP,
                     List.of(1, 2, 3),

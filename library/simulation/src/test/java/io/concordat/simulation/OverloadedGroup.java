@@ -9,7 +9,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.pbft.PbftMessage.Forward;
@@ -105,7 +105,7 @@ final class OverloadedGroup {
         return newClient(client).openSession(Duration.ofSeconds(60), timeout);
     }
 
-    ClusterClient newClient(int client) {
+    ClientCore newClient(int client) {
         int machine = world.machines.client(client);
         return world.newClient(
                 new Incarnation(machine, 1, "client"), world.plan.signatures.signer(machine), 0, world.random.split());

@@ -10,7 +10,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.client.Administration;
 import io.concordat.client.ClusterChanges;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.crypto.Signer;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.time.Incarnation;
@@ -28,7 +28,7 @@ class SeveralAdministratorsTest {
             ScriptedChanges.withGroups(ScriptedChanges.plan("pbft", 4, Map.of(Threshold.KEY, "3")), 2);
     private final SimulatedCluster cluster = world.cluster;
 
-    private ClusterClient client(Signer key) {
+    private ClientCore client(Signer key) {
         Incarnation process = new Incarnation(cluster.machines.administrator(1), 1, "party");
         return cluster.newClient(process, key, SimulatedCluster.GROUP, cluster.random.split());
     }

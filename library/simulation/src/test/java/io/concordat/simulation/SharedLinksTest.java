@@ -7,7 +7,7 @@ import io.concordat.api.Outcome;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.Limits;
 import io.concordat.services.ServiceCatalog;
 import io.concordat.services.lock.HeldLock;
@@ -157,7 +157,7 @@ class SharedLinksTest {
         lock = cluster.await(new LockClient(cluster.client(0), lockOptions).acquireAsync(LockRequest.exclusive("x")));
     }
 
-    private ClientSession open(ClusterClient client) {
+    private ClientSession open(ClientCore client) {
         return cluster.await(client.openSession(Duration.ofHours(1), CrowdedCluster.LONG));
     }
 

@@ -7,7 +7,8 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.SessionListener;
 import io.concordat.config.Limits;
 import io.concordat.services.ServiceCatalog;
 import io.concordat.services.lock.HeldLock;
@@ -50,7 +51,7 @@ class SilentHostsTest {
         start(protocol, 1);
         ClientSession writer = cluster.await(cluster.client(0).openSession(LONG, LONG));
         ClientSession closing = cluster.await(cluster.client(0).openSession(LONG, LONG));
-        ClusterClient reader = cluster.client(0);
+        ClientCore reader = cluster.client(0);
         cluster.await(reader.query(ANYTHING, LONG));
         cluster.pass(200);
         int old = leader(0);
@@ -128,7 +129,7 @@ class SilentHostsTest {
     void aWaiterFollowsAlthoughOtherSessionsKeepItsClientBusy() {
         start("raft", 1);
         HeldLock held = cluster.await(locks(0, 10).acquireAsync(LOCK));
-        ClusterClient client = cluster.client(0);
+        ClientCore client = cluster.client(0);
         CompletableFuture<HeldLock> waiting = new LockClient(client, LockOptions.DEFAULTS).acquireAsync(LOCK);
         ClientSession busy = cluster.await(client.openSession(LONG, LONG));
         cluster.pass(500);
@@ -148,7 +149,7 @@ class SilentHostsTest {
         start("raft", 8);
         for (int group = 1; group < cluster.groups; group++) {
             CompletableFuture<?> unused = cluster.client(group)
-                    .openSession(Duration.ofMinutes(10), LONG, new ClientSession.Listener() {
+                    .openSession(Duration.ofMinutes(10), LONG, new SessionListener() {
                         @Override
                         public void event(long number, Bytes event) {}
 
@@ -236,7 +237,7 @@ class SilentHostsTest {
     @Test
     void aClientThatMissesOnlyTheLeaderIsToldSo() {
         start("raft", 1);
-        ClusterClient client = cluster.client(0);
+        ClientCore client = cluster.client(0);
         ClientSession session = cluster.await(client.openSession(LONG, LONG));
         int leader = leader(0);
         cluster.world.network.link(cluster.clientMachine(), leader).faults().cut = true;
@@ -273,7 +274,7 @@ class SilentHostsTest {
     }
 
     private LockClient locks(Incarnation process, int leaseSeconds) {
-        ClusterClient client = cluster.world.newClient(
+        ClientCore client = cluster.world.newClient(
                 process, cluster.world.plan.signatures.signer(process.process()), 0, cluster.world.random.split());
         return new LockClient(client, LockOptions.ofTtl(Duration.ofSeconds(leaseSeconds)));
     }

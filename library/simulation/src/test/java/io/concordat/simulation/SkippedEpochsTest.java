@@ -9,8 +9,9 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Revisions;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.Messages;
+import io.concordat.client.internal.session.SessionListener;
 import io.concordat.crypto.Signer;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolFactory;
@@ -183,14 +184,14 @@ class SkippedEpochsTest {
         start(ScriptedChanges.plan("raft"));
         List<Long> heard = new ArrayList<>();
         List<Messages.Received> results = new ArrayList<>();
-        ClusterClient client = clientOfGroup(received -> {
+        ClientCore client = clientOfGroup(received -> {
             if (received.answer() instanceof Messages.Answer.Results) {
                 results.add(received);
             }
             // As release 0.5 does when it has verified an epoch before the member has.
             return !(received.answer() instanceof Messages.Answer.SessionEvents) || received.epoch() == 2;
         });
-        ClientSession session = script.await(client.openSession(TIMEOUT, TIMEOUT, new ClientSession.Listener() {
+        ClientSession session = script.await(client.openSession(TIMEOUT, TIMEOUT, new SessionListener() {
             @Override
             public void event(long number, Bytes event) {
                 heard.add(number);
@@ -224,7 +225,7 @@ class SkippedEpochsTest {
     }
 
     /** It gets only the answers that {@code passes} accepts. */
-    private ClusterClient clientOfGroup(Predicate<Messages.Received> passes) {
+    private ClientCore clientOfGroup(Predicate<Messages.Received> passes) {
         Incarnation process = new Incarnation(cluster.machines.guest(), 1, "older");
         Signer key = cluster.plan.signatures.signer(cluster.machines.client(0));
         ClientDialer real = cluster.network.dialer(process.process(), process, key.publicKey());

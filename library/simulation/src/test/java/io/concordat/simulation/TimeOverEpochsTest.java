@@ -6,7 +6,7 @@ import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockOptions;
@@ -53,7 +53,7 @@ class TimeOverEpochsTest {
     void aLockIsHeldWithoutAGapOverBothSwitches() {
         ScriptedChanges script = new ScriptedChanges(
                 plan("raft", 4, Map.of()).with(p -> p.services = true), cluster -> cluster.services);
-        ClusterClient client = script.run.clients.get(0).client();
+        ClientCore client = script.run.clients.get(0).client();
         HeldLock lock = script.await(new LockClient(client, LockOptions.ofTtl(Duration.ofSeconds(2)))
                 .acquireAsync(LockRequest.exclusive("kept").as("holder")));
 

@@ -12,8 +12,8 @@ import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.Proposal;
 import io.concordat.client.Administration;
 import io.concordat.client.ClusterChanges;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.PendingChange;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.crypto.Signer;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
@@ -103,7 +103,7 @@ class WithdrawalTest {
         return Administration.through(client(administrator)).operation(node, operation, payload, TIMEOUT);
     }
 
-    private ClusterClient client(int administrator) {
+    private ClientCore client(int administrator) {
         SimulatedCluster cluster = world.cluster;
         Signer key = cluster.plan.signatures.signer(cluster.machines.administratorKey(administrator));
         Incarnation process = new Incarnation(cluster.machines.administrator(1), 1, "party");

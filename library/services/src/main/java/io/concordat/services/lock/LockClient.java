@@ -4,10 +4,10 @@ import io.concordat.api.Group;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.ServiceContext;
 import io.concordat.client.internal.CloseHooks;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.InvisibleEnds;
 import io.concordat.runtime.internal.Logs;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class LockClient implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(1_500);
 
-    private final ClusterClient cluster;
+    private final ClientCore cluster;
     private final AtomicBoolean warnedOfName = new AtomicBoolean();
     private final LockOptions options;
     private final ServiceContext context;
@@ -62,7 +62,7 @@ public final class LockClient implements AutoCloseable {
      * IllegalArgumentException} for holds that could outlast their session, and with it the lock. Before that, it waits
      * for the members to confirm the limit. If the limit is lowered later, leases are shortened.
      */
-    public LockClient(ClusterClient cluster, LockOptions options) {
+    public LockClient(ClientCore cluster, LockOptions options) {
         this.context = ServiceContext.of(cluster);
         if (options.session().compareTo(cluster.longestSession()) > 0) {
             Futures.await(context.refreshLimits(), options.timeout());

@@ -3,12 +3,13 @@ package io.concordat.services.lock;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.ServiceContext;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.Waiting;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.ObservedSession;
+import io.concordat.client.internal.session.SessionListener;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
@@ -32,7 +33,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The session of a lock client with its leases and waiting acquisitions. Thread-safe. */
-final class LockSession implements ClientSession.Listener, Waiting {
+final class LockSession implements SessionListener, Waiting {
     /** Bounds {@code early}, where events of abandoned acquisitions remain. */
     private static final int MAX_EARLY = 10_000;
 
@@ -53,7 +54,7 @@ final class LockSession implements ClientSession.Listener, Waiting {
     private final AtomicLong acquisitions = new AtomicLong();
     private final AtomicInteger undecided = new AtomicInteger();
 
-    private final ClientSession session;
+    private final ObservedSession session;
     /** The local time until which the session certainly lasts. */
     private long lastsUntil = Long.MIN_VALUE;
 
@@ -62,7 +63,7 @@ final class LockSession implements ClientSession.Listener, Waiting {
 
     record Holding(Bytes name, Bytes label) {}
 
-    LockSession(ClusterClient cluster, LockOptions options) {
+    LockSession(ClientCore cluster, LockOptions options) {
         this.context = ServiceContext.of(cluster);
         this.clock = cluster.runtime().clock();
         this.options = options;
@@ -70,7 +71,7 @@ final class LockSession implements ClientSession.Listener, Waiting {
         this.session = context.startSession(options.session(), this);
     }
 
-    ClientSession session() {
+    ObservedSession session() {
         return session;
     }
 

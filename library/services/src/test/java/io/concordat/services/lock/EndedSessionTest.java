@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSetup;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.runtime.ThreadRuntime;
@@ -20,7 +20,7 @@ class EndedSessionTest {
     private static final LockOwner OWNER = LockOwner.self("task-1");
 
     private final ThreadRuntime runtime = new ThreadRuntime("test");
-    private final ClusterClient cluster = new ClusterClient(new ClientSetup(
+    private final ClientCore cluster = new ClientCore(new ClientSetup(
             Bytes.wrap(new byte[16]),
             0,
             List.of(1),

@@ -7,7 +7,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;
 import io.concordat.services.ServiceCatalog.LockProvider;
 import io.concordat.services.ServiceLink;
@@ -157,7 +157,7 @@ public final class FixedLeases {
     }
 
     /** A session that lasts at least as long as the lease. One that is replaced stays open for its own locks. */
-    private ClientSession sessionFor(ClusterClient cluster, Duration lease, Deadline deadline) {
+    private ClientSession sessionFor(ClientCore cluster, Duration lease, Deadline deadline) {
 
         ClientSession session = deadline.await(shared(cluster, lease, deadline));
         if (!suits(session, lease)) {
@@ -169,7 +169,7 @@ public final class FixedLeases {
     }
 
     private synchronized CompletableFuture<ClientSession> shared(
-            ClusterClient cluster, Duration lease, Deadline deadline) {
+            ClientCore cluster, Duration lease, Deadline deadline) {
         CompletableFuture<ClientSession> known = newest;
         return known != null && (!known.isDone() || (!known.isCompletedExceptionally() && suits(known.join(), lease)))
                 ? known
@@ -188,7 +188,7 @@ public final class FixedLeases {
     }
 
     private synchronized CompletableFuture<ClientSession> open(
-            ClusterClient cluster, Duration lease, Deadline deadline) {
+            ClientCore cluster, Duration lease, Deadline deadline) {
         Duration twice = lease.multipliedBy(2);
         Duration life = twice.compareTo(SHORTEST_SESSION) > 0 ? twice : SHORTEST_SESSION;
         newest = cluster.openSession(life, deadline.remaining()).thenApply(session -> {

@@ -9,12 +9,14 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.RemovedGroup;
+import io.concordat.client.ClientSession;
 import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.CloseHooks;
 import io.concordat.client.internal.DialerByName;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.KnownEpochs;
+import io.concordat.client.internal.ObservedCalls;
 import io.concordat.client.internal.UserCode;
 import io.concordat.client.internal.link.Backoff;
 import io.concordat.client.internal.link.ClientContext;
@@ -34,12 +36,15 @@ import io.concordat.client.internal.routing.RollCall;
 import io.concordat.client.internal.routing.Router;
 import io.concordat.client.internal.routing.Routing;
 import io.concordat.client.internal.session.LimitsRefresh;
+import io.concordat.client.internal.session.ObservedSession;
 import io.concordat.client.internal.session.SessionCore;
+import io.concordat.client.internal.session.SessionListener;
 import io.concordat.client.internal.session.SessionTable;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
+import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.internal.CallFuture;
 import io.concordat.runtime.internal.WakeUp;
 import io.concordat.transport.wire.ClientWire.StatusReply;
@@ -51,6 +56,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -58,13 +64,14 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the parts of one client, passes each answer to the part that awaits it, and takes all parts into each new
- * epoch.
+ * A client of one group. It connects its parts, passes each answer to the part that awaits it, and takes all parts into
+ * each new epoch. It accepts results only from the voters of the newest epoch that it has verified.
  *
- * <p>{@code ClusterClient} is its facade, and documents the methods of the same names. Its state is confined to one
- * loop.
+ * <p>Thread-safe; nothing here blocks. All state is confined to one loop. The callbacks executor completes the futures.
  */
-public final class ClientCore {
+public final class ClientCore implements AutoCloseable {
+    private static final int NONCE_BYTES = 16;
+
     /** More than a frame adds to its query. */
     private static final int QUERY_OVERHEAD = 64;
 
@@ -101,7 +108,15 @@ public final class ClientCore {
 
     private final WakeUp wakeUp;
 
-    /** Starts the loop. {@code known} is null for a client that stays in epoch 0. */
+    /** A client that stays in epoch 0. */
+    public ClientCore(ClientSetup setup) {
+        this(setup, null);
+    }
+
+    /**
+     * Starts the loop. Nodes are dialled at the first request. {@code first} describes epoch 0. Its dialer must reach
+     * the members of each epoch that {@code known} learns.
+     */
     public ClientCore(ClientSetup first, @Nullable KnownEpochs known) {
         this.known = known;
         ClientSetup setup = first;
@@ -153,14 +168,25 @@ public final class ClientCore {
                         configuration == null ? earlier.limits() : known.limits(configuration));
     }
 
+    /** The number of its group. */
+    public int group() {
+        return context.setup.group();
+    }
+
+    /** The newest epoch that this client has verified. */
     public long epoch() {
         return known == null ? 0 : known.history().epoch();
     }
 
+    /** Throws {@link IllegalStateException} if this client does not follow the epochs. */
     public EpochHistory history() {
         return known().history();
     }
 
+    /**
+     * Calls {@code listener} with the configuration of later epochs, on the callbacks executor. It may skip an epoch.
+     * The result ends the calls.
+     */
     public AutoCloseable onEpoch(Consumer<Configuration> listener) {
         return known().listen(longer -> {
             Configuration configuration = longer.configuration();
@@ -168,6 +194,39 @@ public final class ClientCore {
                 context.deliver(() -> UserCode.run("A listener for epochs", () -> listener.accept(configuration)));
             }
         })::run;
+    }
+
+    /** As {@link #openSession(Duration, Duration, SessionListener)}, for a session without events. */
+    public CompletableFuture<ClientSession> openSession(Duration timeToLive, Duration timeout) {
+        return openSession(timeToLive, timeout, SessionListener.NONE);
+    }
+
+    /**
+     * Registers a session, which renews itself. It ends when it is closed, or when the cluster has not received
+     * anything from it for {@code timeToLive} of cluster time, at most {@code limits.session-life-seconds}. Fails with
+     * {@link ClientException}.
+     */
+    public CompletableFuture<ClientSession> openSession(
+            Duration timeToLive, Duration timeout, SessionListener listener) {
+        return open(null, timeToLive, timeout, listener);
+    }
+
+    /**
+     * Takes over the session that was opened with {@link ClientSession#nonce}, and opens it if it does not exist yet.
+     * Use it only to renew or end that session: its commands would be numbered from 1 again, and be taken for repeats.
+     */
+    public CompletableFuture<ClientSession> openSession(Bytes nonce, Duration timeToLive, Duration timeout) {
+        if (nonce.length() != NONCE_BYTES) {
+            throw new IllegalArgumentException("a nonce has 16 bytes, not " + nonce.length());
+        }
+        return open(nonce, timeToLive, timeout, SessionListener.NONE);
+    }
+
+    private CompletableFuture<ClientSession> open(
+            @Nullable Bytes nonce, Duration timeToLive, Duration timeout, SessionListener listener) {
+        SessionCore session = sessions.start(
+                nonce, timeToLive, timeout, listener.receiver(), SessionCore.Use.EXPLICIT);
+        return session.whenOpen(new ObservedSession(session, context));
     }
 
     public boolean followsEpochs() {
@@ -205,7 +264,7 @@ public final class ClientCore {
                         node,
                         by,
                         id -> Messages.stale(context.setup.group(), id, query, context.timeoutMillis(by), position))
-                : query(query, node, timeout);
+                : unobserved(query, node, timeout);
     }
 
     private CompletableFuture<Outcome> queryAtReplica(
@@ -229,7 +288,27 @@ public final class ClientCore {
                 0, by, id -> router.routing().query(id, query, context.timeoutMillis(by)), false);
     }
 
+    /**
+     * Reads linearizably, at the leader or under PBFT at all voters. The query is repeated until it is answered,
+     * because it changes nothing.
+     */
+    public CompletableFuture<Outcome> query(Bytes query, Duration timeout) {
+        return query(query, 0, timeout);
+    }
+
+    /**
+     * Reads linearizably at {@code node}. A follower asks the leader for the commit index and answers from its own
+     * state. So does a learner, under both protocols: see {@link io.concordat.api.Group#readingAt}. With {@code node}
+     * 0, a voter of PBFT or a removed node, this is {@link #query(Bytes, Duration)}.
+     */
     public CompletableFuture<Outcome> query(Bytes query, int node, Duration timeout) {
+        ObservedCalls observed = context.observed;
+        return observed == null
+                ? unobserved(query, node, timeout)
+                : observed.query(() -> unobserved(query, node, timeout));
+    }
+
+    private CompletableFuture<Outcome> unobserved(Bytes query, int node, Duration timeout) {
         if (node != 0 && !context.setup.replies().everyMember()) {
             mustKnow(node);
         }
@@ -256,7 +335,7 @@ public final class ClientCore {
     /** See {@link OwnFollowerReads}. */
     public CompletableFuture<Outcome> queryAtOwnFollower(Bytes query, int node, Duration timeout) {
         if (!fitsLimits(query)) {
-            return query(query, 0, timeout);
+            return unobserved(query, 0, timeout);
         }
         long by = context.deadline(timeout);
         CompletableFuture<Answer> answer = new CallFuture<>();
@@ -316,6 +395,15 @@ public final class ClientCore {
         return outcome;
     }
 
+    /** As {@link #status(int, long, Duration, Duration)}, with {@code wait} equal to {@code timeout}. */
+    public CompletableFuture<StatusReply> status(int node, long atIndex, Duration timeout) {
+        return status(node, atIndex, timeout, timeout);
+    }
+
+    /**
+     * The status of {@code node}. With {@code atIndex} other than 0 the node waits up to {@code wait} to report its
+     * state hash at exactly that index. Fails with {@link ClientException} as soon as the node is found unreachable.
+     */
     public CompletableFuture<StatusReply> status(int node, long atIndex, Duration wait, Duration timeout) {
         mustKnow(node);
         int waitMillis = (int) Math.min(Integer.MAX_VALUE, Durations.nanos(wait) / 1_000_000);
@@ -326,6 +414,30 @@ public final class ClientCore {
                 .thenApply(answer -> ((Answer.StatusAnswer) answer).status());
     }
 
+    /**
+     * The longest time to live of a new session: {@code limits.session-life-seconds} in the newest known epoch. It can
+     * change, so count on {@link ClientSession#timeToLive} only.
+     */
+    public Duration longestSession() {
+        return Duration.ofNanos(context.setup.limits().sessionLifeNanos());
+    }
+
+    /** How many BUSY answers this client has received. */
+    public long busyAnswers() {
+        return context.flow.busyAnswers();
+    }
+
+    /** The clock and threads of this client, for services built on it. */
+    public HostRuntime runtime() {
+        return context.setup.runtime();
+    }
+
+    /** The executor that completes futures and calls listeners. */
+    public Executor callbacks() {
+        return context.setup.callbacks();
+    }
+
+    /** By how much a deadline in cluster time may come early, besides the drift between clocks: {@link ReplyRule}. */
     public long surplusNanos() {
         return context.setup.replies().surplusNanos();
     }
@@ -335,18 +447,25 @@ public final class ClientCore {
         return () -> anyEpochSince(first, Roster::byzantine) ? ReplyRule.MATCHING.surplusNanos() : surplusNanos();
     }
 
+    /** The voters of the newest known epoch. */
     public List<Integer> nodes() {
         return epoch() == 0
                 ? context.setup.nodes()
                 : history().roster().voters().stream().map(ClusterMember::node).toList();
     }
 
+    /** The voters and the learners of the newest known epoch. */
     public List<Integer> allMembers() {
         return epoch() == 0
                 ? context.setup.nodes()
                 : history().roster().members().stream().map(ClusterMember::node).toList();
     }
 
+    /**
+     * Closes all sessions and connections, and the dialer, without waiting. Commands that were never sent are refused,
+     * the others are unknown; the cluster ends the sessions when they expire. {@code ClientShutdown} ends them at once.
+     */
+    @Override
     public void close() {
         CompletableFuture<Void> unused = services.run();
         context.loop.execute(this::closeNow);

@@ -11,9 +11,9 @@ import io.concordat.change.internal.EpochUpdate;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientSetup;
 import io.concordat.client.ClusterChanges;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.KnownEpochs;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.error.ErrorCode;
@@ -194,7 +194,7 @@ public final class ClientResources {
      */
     int groupNumber(String name) {
         if (!groupNames().contains(name)) {
-            try (ClusterClient client = newClientOfAllGroups()) {
+            try (ClientCore client = newClientOfAllGroups()) {
                 refresh(client);
                 if (!groupNames().contains(name) && !isCurrent(client)) {
                     throw new ClientException(
@@ -213,7 +213,7 @@ public final class ClientResources {
     }
 
     /** Whether a quorum of voters reports no later epoch than the known one. */
-    private boolean isCurrent(ClusterClient client) {
+    private boolean isCurrent(ClientCore client) {
         Roster roster = epochs.history().roster();
         AtomicInteger missing = new AtomicInteger(roster.quorum());
         CompletableFuture<Boolean> current = new CompletableFuture<>();
@@ -246,12 +246,12 @@ public final class ClientResources {
 
     /** Asks the members for later epochs, and waits a few seconds at most. */
     public void refresh() {
-        try (ClusterClient client = newClientOfAllGroups()) {
+        try (ClientCore client = newClientOfAllGroups()) {
             refresh(client);
         }
     }
 
-    private static void refresh(ClusterClient client) {
+    private static void refresh(ClientCore client) {
         Futures.await(ClusterChanges.through(client).refresh(SEARCH), SEARCH);
     }
 
@@ -292,12 +292,12 @@ public final class ClientResources {
         return new SharedConnections(dialer, epochs::hasRemoved);
     }
 
-    public ClusterClient newClient(int group, SharedConnections connections, Executor callbacks) {
+    public ClientCore newClient(int group, SharedConnections connections, Executor callbacks) {
         return newClient(group, connections.dialer(group), callbacks);
     }
 
     /** A client of group 0 with connections of its own, on which it may ask about any group. */
-    public ClusterClient newClientOfAllGroups() {
+    public ClientCore newClientOfAllGroups() {
         ClientDialer own = new ClientDialer() {
             @Override
             public void dial(int node, Listener listener) {
@@ -312,8 +312,8 @@ public final class ClientResources {
         return newClient(0, own, callbacks());
     }
 
-    ClusterClient newClient(int group, ClientDialer connections, Executor callbacks) {
-        return new ClusterClient(
+    ClientCore newClient(int group, ClientDialer connections, Executor callbacks) {
+        return new ClientCore(
                 new ClientSetup(
                         cluster.id(),
                         group,

@@ -4,8 +4,8 @@ import io.concordat.api.CallObserver;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClientShutdown;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** A client of one group, built from {@code cluster.toml} and the identity of a client. Thread-safe. */
 public final class ClusterConnection implements AutoCloseable {
     private final ClusterFile cluster;
-    private final ClusterClient client;
+    private final ClientCore client;
     private final ClientResources resources;
     private final ExecutorService callbacks = Executors.newSingleThreadExecutor(ClusterConnection::callbackThread);
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -88,7 +88,7 @@ public final class ClusterConnection implements AutoCloseable {
         return present();
     }
 
-    public ClusterClient client() {
+    public ClientCore client() {
         return client;
     }
 
@@ -242,7 +242,7 @@ public final class ClusterConnection implements AutoCloseable {
         @Override
         public void close() {
             boolean first;
-            List<ClusterClient> clients;
+            List<ClientCore> clients;
             ClientResources used;
             // Callbacks may ask for a group meanwhile, so nothing waits under the lock.
             synchronized (this) {

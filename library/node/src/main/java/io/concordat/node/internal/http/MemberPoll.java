@@ -2,7 +2,7 @@ package io.concordat.node.internal.http;
 
 import io.concordat.change.ClusterMember;
 import io.concordat.client.ClientGroup;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
@@ -82,7 +82,7 @@ final class MemberPoll {
     private CompletableFuture<MemberReport> ask(String group, int member) {
         CompletableFuture<StatusReply> answer;
         try {
-            ClusterClient client = ((ClientGroup) node.group(group)).client();
+            ClientCore client = ((ClientGroup) node.group(group)).client();
             // This index is never reached, so the member does not hash its state.
             answer = client.status(member, Long.MAX_VALUE, Duration.ZERO, TIMEOUT);
         } catch (RuntimeException noClient) {

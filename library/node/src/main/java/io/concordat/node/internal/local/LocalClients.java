@@ -9,8 +9,8 @@ import io.concordat.client.ClientGroup;
 import io.concordat.client.ClientSetup;
 import io.concordat.client.ClientShutdown;
 import io.concordat.client.ClusterChanges;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.KnownEpochs;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.files.ClusterFile.GroupEntry;
@@ -41,7 +41,7 @@ public final class LocalClients implements AutoCloseable {
     private final KnownEpochs known;
     private final HostRuntime runtime;
     private final Executor callbacks;
-    private @Nullable ClusterClient admin;
+    private @Nullable ClientCore admin;
     private boolean closed;
 
     /** {@code runtime} and {@code callbacks} stay the caller's, and must outlive the clients. */
@@ -118,7 +118,7 @@ public final class LocalClients implements AutoCloseable {
         };
     }
 
-    private ClusterClient newClient(int group, Bytes seed) {
+    private ClientCore newClient(int group, Bytes seed) {
         Ed25519Signer signer = new Ed25519Signer(seed);
         ClientSetup first = new ClientSetup(
                 setup.cluster().id(),
@@ -132,7 +132,7 @@ public final class LocalClients implements AutoCloseable {
                 setup.first().limits(),
                 ClientSetup.Timeouts.DEFAULTS,
                 Protocols.named(setup.first().protocol()).replies());
-        return setup.changes() ? new ClusterClient(first, known) : new ClusterClient(first);
+        return setup.changes() ? new ClientCore(first, known) : new ClientCore(first);
     }
 
     public boolean hasRemoved(int group) {
@@ -172,7 +172,7 @@ public final class LocalClients implements AutoCloseable {
 
     @Override
     public void close() {
-        List<ClusterClient> all = new ArrayList<>();
+        List<ClientCore> all = new ArrayList<>();
         // Callbacks may ask for a group meanwhile, so nothing waits under the lock.
         synchronized (this) {
             closed = true;

@@ -4,7 +4,7 @@ import io.concordat.api.Group;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientGroup;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.engine.internal.host.ReplicaHost;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 /** A simulated member, as the program that embeds it sees it. */
 public record EmbeddedMember(ReplicaHost host, int node, int group) implements ClientGroup.OwnMember {
     /** The group as that program gets it from its node. */
-    public Group through(ClusterClient client, Duration timeout) {
+    public Group through(ClientCore client, Duration timeout) {
         return new ClientGroup("simulated", client, timeout, timeout).withMember(this);
     }
 

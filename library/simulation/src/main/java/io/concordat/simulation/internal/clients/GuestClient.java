@@ -5,7 +5,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
@@ -77,7 +77,7 @@ public final class GuestClient {
         private final Incarnation process;
         private final Bytes key;
         private final int group;
-        private final ClusterClient client;
+        private final ClientCore client;
         private @Nullable ClientSession session;
 
         Visit(Incarnation process, Signer signer, int group) {

@@ -3,8 +3,8 @@ package io.concordat.simulation.internal.clients;
 import io.concordat.change.Configuration;
 import io.concordat.client.ApprovalsNeeded;
 import io.concordat.client.ClusterChanges;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
@@ -99,7 +99,7 @@ public final class SimulatedAdministrator {
             Signer key, Function<ClusterChanges, CompletableFuture<Configuration>> command) {
         kill();
         process = new Incarnation(machine, process.number() + 1, "administrator-" + machine);
-        ClusterClient client = cluster.newClient(process, key, SimulatedCluster.GROUP, random);
+        ClientCore client = cluster.newClient(process, key, SimulatedCluster.GROUP, random);
         return command.apply(ClusterChanges.through(client)).whenComplete((configuration, failure) -> {
             if (failure == null) {
                 cluster.epochs.returned(configuration);

@@ -8,8 +8,9 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.Rotation;
 import io.concordat.client.Administration;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.StatePoint;
+import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.SessionListener;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
@@ -81,7 +82,7 @@ public final class SimulatedClient {
     private final @Nullable SimulatedListener listener;
 
     private Incarnation incarnation;
-    private @Nullable ClusterClient client;
+    private @Nullable ClientCore client;
     private @Nullable ClientSession session;
     private long timeToLive;
     private long pausedUntil;
@@ -171,13 +172,13 @@ public final class SimulatedClient {
         return client().nodes().contains(node);
     }
 
-    private static int anyMember(ClusterClient client, RandomSource random) {
+    private static int anyMember(ClientCore client, RandomSource random) {
         List<Integer> members = client.allMembers();
         return members.get(random.below(members.size()));
     }
 
     /** Those that {@code client} has heard of. A reader trusts the learner that it names. */
-    static List<Integer> correctLearners(SimulatedCluster cluster, ClusterClient client) {
+    static List<Integer> correctLearners(SimulatedCluster cluster, ClientCore client) {
         return client.allMembers().stream()
                 .filter(node -> !client.nodes().contains(node) && !cluster.byzantine.contains(node))
                 .toList();
@@ -191,7 +192,7 @@ public final class SimulatedClient {
         return inFlight;
     }
 
-    public ClusterClient client() {
+    public ClientCore client() {
         return Objects.requireNonNull(client, "started");
     }
 
@@ -555,7 +556,7 @@ public final class SimulatedClient {
                 });
     }
 
-    private final class EventReceiver implements ClientSession.Listener {
+    private final class EventReceiver implements SessionListener {
         private @Nullable ClientSession of;
 
         @Override
@@ -590,7 +591,7 @@ public final class SimulatedClient {
          * @param nanos virtual time
          */
         default CompletableFuture<Outcome> query(
-                ClusterClient client, Bytes query, int node, Duration timeout, long nanos) {
+                ClientCore client, Bytes query, int node, Duration timeout, long nanos) {
             return client.query(query, node, timeout);
         }
     }
@@ -607,7 +608,7 @@ public final class SimulatedClient {
         private final RandomSource random;
         private final Incarnation incarnation;
         private final HostileDialer dialer;
-        private final ClusterClient client;
+        private final ClientCore client;
         private @Nullable ClientSession session;
 
         public HostileClient(SimulatedCluster cluster, long seed) {

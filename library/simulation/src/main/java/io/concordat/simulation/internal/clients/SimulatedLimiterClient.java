@@ -5,7 +5,7 @@ import io.concordat.api.OutcomeException;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.services.ServiceCatalog.LimiterProvider;
@@ -58,7 +58,7 @@ public final class SimulatedLimiterClient {
     /** {@code limit} is stored under {@code pattern}, at times with half of its rate. */
     private record Limited(String name, String pattern, RateLimit limit) {}
 
-    public SimulatedLimiterClient(ClusterClient client, RateAdmissions admissions) {
+    public SimulatedLimiterClient(ClientCore client, RateAdmissions admissions) {
         this.admissions = admissions;
         this.clock = client.runtime().clock();
         this.random = client.runtime().random().split();

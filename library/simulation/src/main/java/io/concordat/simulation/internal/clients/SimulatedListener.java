@@ -4,7 +4,7 @@ import io.concordat.api.Changes;
 import io.concordat.api.Subscription;
 import io.concordat.client.ClientException;
 import io.concordat.client.ClientGroup;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.simulation.internal.byzantine.FalseChanges;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.invariants.Invariants;
@@ -41,7 +41,7 @@ final class SimulatedListener implements Changes.Listener {
      * Members whose files differ may refuse the client. It then listens again, as a program would. In every other
      * epoch, it begins at a learner if there is one.
      */
-    void start(ClusterClient client, Incarnation process) {
+    void start(ClientCore client, Incarnation process) {
         List<Integer> learners = SimulatedClient.correctLearners(cluster, client);
         source = learners.isEmpty() || client.epoch() % 2 == 0 ? 0 : learners.get(0);
         Subscription subscription = new ClientGroup("simulated", client, SECOND, SECOND)

@@ -3,7 +3,7 @@ package io.concordat.simulation.internal.clients;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.services.ServiceLink;
@@ -45,7 +45,7 @@ public final class SimulatedServiceClient {
     private long nextAt;
 
     /** @param drifting whether the clocks of nodes may drift by more than a lock client assumes by default */
-    public SimulatedServiceClient(ClusterClient client, String name, boolean drifting, LockHolders holders) {
+    public SimulatedServiceClient(ClientCore client, String name, boolean drifting, LockHolders holders) {
         this.name = name;
         this.holders = holders;
         this.clock = client.runtime().clock();

@@ -3,7 +3,7 @@ package io.concordat.simulation.internal.clients;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientGroup;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
@@ -20,7 +20,7 @@ final class StaleReader {
     private final ClientGroup client;
     private final RandomSource random;
 
-    StaleReader(SimulatedCluster cluster, int group, ClusterClient client, RandomSource random) {
+    StaleReader(SimulatedCluster cluster, int group, ClientCore client, RandomSource random) {
         this.cluster = cluster;
         this.group = group;
         this.invariants = cluster.invariantsOf(group);

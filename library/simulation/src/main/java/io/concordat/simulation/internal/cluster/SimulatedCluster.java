@@ -4,8 +4,8 @@ import io.concordat.batch.internal.BatchDate;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.ClientSetup;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.KnownEpochs;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.internal.order.clocks.ClockMessage;
 import io.concordat.engine.internal.order.clocks.ClockMessage.ClockAnswer;
@@ -73,7 +73,7 @@ public final class SimulatedCluster extends SimulatedWorld implements NetworkObs
     }
 
     /** The production client for a new process. Its files have one of the epochs so far. */
-    public ClusterClient newClient(Incarnation process, Signer key, int group, RandomSource chance) {
+    public ClientCore newClient(Incarnation process, Signer key, int group, RandomSource chance) {
         NodeClock clock = new NodeClock(time, chance.nextLong() >>> 4);
         return newClient(
                 network.dialer(process.process(), process, key.publicKey()),
@@ -83,13 +83,13 @@ public final class SimulatedCluster extends SimulatedWorld implements NetworkObs
                 task -> time.after(1_000, process, Activity.WORKLOAD, task));
     }
 
-    public ClusterClient newClient(
+    public ClientCore newClient(
             ClientDialer dialer, Signer key, int group, HostRuntime runtime, Executor callbacks) {
         KnownEpochs known = new KnownEpochs(
                 epochs.ofClient(),
                 plan.signatures.verifier(),
                 configuration -> Configurations.limits(configuration, limits));
-        return new ClusterClient(
+        return new ClientCore(
                 new ClientSetup(
                         context.cluster(),
                         group,

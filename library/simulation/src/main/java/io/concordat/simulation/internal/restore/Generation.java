@@ -10,8 +10,8 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.client.ClientSetup;
-import io.concordat.client.ClusterClient;
 import io.concordat.client.internal.KnownEpochs;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.internal.execution.Restoration;
@@ -43,7 +43,7 @@ final class Generation {
     private final List<Incarnation> programs = new ArrayList<>();
 
     /** A process with one client. */
-    record Program(Incarnation process, ClusterClient client) {}
+    record Program(Incarnation process, ClientCore client) {}
 
     /** Nothing is on the disks yet. {@code wanted} has voters only, whose keys are replaced. */
     Generation(Surroundings world, int number, Configuration wanted) {
@@ -141,7 +141,7 @@ final class Generation {
                 ClientSetup.Timeouts.DEFAULTS,
                 ServiceCode.protocol(first).replies());
         KnownEpochs epochs = new KnownEpochs(origin, world.verifier, next -> code.limits(next.settings()));
-        return new Program(process, new ClusterClient(setup, epochs));
+        return new Program(process, new ClientCore(setup, epochs));
     }
 
     /** SIGKILL, so that sessions and locks stay behind. */

@@ -11,7 +11,7 @@ import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
 import io.concordat.client.ClientGroup;
 import io.concordat.client.ClusterChanges;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.host.restore.ReplayedNode;
 import io.concordat.engine.internal.host.restore.SavedStates;
@@ -273,7 +273,7 @@ public final class Lineage {
     /** Recovery promises only what the survivor's log holds. */
     private void awaitAllCommands(Member survivor) {
         for (GroupDefinition group : cluster.configuration().groups()) {
-            ClusterClient client = cluster.program(group.id()).client();
+            ClientCore client = cluster.program(group.id()).client();
             long newest = 0;
             for (Member member : cluster.running()) {
                 newest = Math.max(newest, applied(client, member));
@@ -287,7 +287,7 @@ public final class Lineage {
         world.pass(100);
     }
 
-    private long applied(ClusterClient client, Member member) {
+    private long applied(ClientCore client, Member member) {
         return world.served(
                         "a status",
                         () -> client.status(member.number, Long.MAX_VALUE, Duration.ZERO, Surroundings.TIMEOUT))

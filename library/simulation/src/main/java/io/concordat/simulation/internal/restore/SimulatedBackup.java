@@ -9,7 +9,7 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.StoredSnapshots;
 import io.concordat.client.Administration;
-import io.concordat.client.ClusterClient;
+import io.concordat.client.internal.core.ClientCore;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.host.restore.SavedStates;
 import io.concordat.engine.internal.state.snapshot.ForeignSnapshot;
@@ -49,7 +49,7 @@ final class SimulatedBackup implements SavedStates {
     }
 
     private ForeignSnapshot save(Generation cluster, int group) throws IOException, MalformedException {
-        ClusterClient client = cluster.program(group).client();
+        ClientCore client = cluster.program(group).client();
         Administration nodes = Administration.through(client);
         Bytes session = world.served("a backup", () -> client.openSession(Surroundings.TIMEOUT, Surroundings.TIMEOUT))
                 .id();
