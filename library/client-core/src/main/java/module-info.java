@@ -11,4 +11,27 @@ module io.concordat.client {
             io.concordat.remote,
             io.concordat.services,
             io.concordat.simulation;
+    exports io.concordat.client.internal.change to
+            io.concordat.node,
+            io.concordat.remote,
+            io.concordat.simulation;
+    exports io.concordat.client.internal.core to
+            io.concordat.node,
+            io.concordat.remote,
+            io.concordat.services,
+            io.concordat.simulation,
+            io.concordat.spring;
+    exports io.concordat.client.internal.group to
+            io.concordat.node,
+            io.concordat.remote,
+            io.concordat.services,
+            io.concordat.simulation,
+            io.concordat.spring;
+    exports io.concordat.client.internal.link to
+            io.concordat.node,
+            io.concordat.remote,
+            io.concordat.simulation;
+    exports io.concordat.client.internal.session to
+            io.concordat.services,
+            io.concordat.simulation;
 }

@@ -21,7 +21,7 @@ import io.concordat.api.Query;
 import io.concordat.api.Subscription;
 import io.concordat.api.TypedGroup;
 import io.concordat.change.Right;
-import io.concordat.client.ClientGroup;
+import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.ClusterRestore;
 import io.concordat.node.TestCluster;

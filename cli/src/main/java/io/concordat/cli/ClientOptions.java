@@ -6,9 +6,9 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.cli.internal.Arguments;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClusterChanges;
-import io.concordat.client.ServiceContext;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.change.ChangeRequests;
+import io.concordat.client.internal.group.ServiceContext;
 import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
@@ -106,7 +106,7 @@ public final class ClientOptions {
 
     /** Learns the epoch in force through a connection to group 0. The known one stays if no node answers. */
     public static void refresh(ClusterConnection connection, Duration timeout) {
-        Futures.await(ClusterChanges.through(connection.client()).refresh(timeout), timeout);
+        Futures.await(ChangeRequests.through(connection.client()).refresh(timeout), timeout);
     }
 
     /** Group 0 decides changes. */

@@ -14,7 +14,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.NewMember;
 import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
-import io.concordat.node.ClusterInit;
+import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
@@ -116,7 +116,7 @@ class StoredDataChangesTest {
         Ed25519Key key = Ed25519Key.generate(new SecureRandom());
         int node = admin.addLearner(key.publicKey(), new MemberAddress("127.0.0.1", port + 10, port + 11))
                 .node();
-        ClusterInit.join(
+        NewHome.join(
                 added,
                 ClusterFile.read(directory.resolve(ClusterFile.NAME)),
                 admin.history(),

@@ -5,12 +5,14 @@ import io.concordat.cli.ResultCommand;
 import io.concordat.cli.internal.PathArguments;
 import io.concordat.cli.internal.Warnings;
 import io.concordat.files.ClientFile;
+import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.PathTarget;
 import io.concordat.node.internal.json.Json;
 import io.concordat.remote.Backup;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.internal.connection.KnownCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,8 +62,10 @@ public final class BackupCommand extends ResultCommand {
         Path directory = ClientOptions.reached(cluster, timeout);
         ClusterFile first = ClusterFile.read(directory.resolve(ClusterFile.NAME));
         ClientFile identity = ClientFile.read(directory.resolve(ClientFile.ADMIN));
-        try (ConcordatAdmin admin =
-                ConcordatAdmin.open(directory, first, EpochsFile.readAsClient(directory, first), identity, timeout)) {
+        try (ConcordatAdmin admin = ConcordatAdmin.of(
+                KnownCluster.addressedBy(directory, first, EpochsFile.readAsClient(directory, first)),
+                ClientIdentity.in(directory, identity),
+                timeout)) {
             Warnings warnings = new Warnings();
             Backup written = admin.backup(file, warnings);
             if (PathTarget.of(file).descriptor() == 1) {

@@ -172,7 +172,6 @@ public final class BenchCommand extends ClientCommand {
     }
 
     /** With network threads for each of hundreds of clients, this process would take the CPU from the nodes. */
-    @SuppressWarnings("deprecation") // the pool is for the modules of Concordat
     private void connect(List<ClusterConnection> connections) {
         connections.add(target.connect());
         if (clients > 1) {

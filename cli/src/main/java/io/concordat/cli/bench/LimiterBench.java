@@ -4,7 +4,7 @@ import io.concordat.change.Roster;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.bench.Bench.BenchPlan;
-import io.concordat.client.ClientGroup;
+import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.json.Json;
 import io.concordat.remote.internal.connection.ClusterConnection;

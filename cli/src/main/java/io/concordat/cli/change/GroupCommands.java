@@ -7,7 +7,7 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.Confirmation;
 import io.concordat.cli.internal.PlainText;
-import io.concordat.client.ClusterChanges;
+import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.node.internal.json.Json;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.internal.connection.ClusterConnection;
@@ -40,7 +40,7 @@ public final class GroupCommands {
     void ls(@Mixin ClientOptions target, @Mixin Output output) {
         try (ClusterConnection connection = target.ofFirstGroup().connect()) {
             Configuration now = ClientOptions.awaitRead(
-                    ClusterChanges.through(connection.client()).configuration(target.timeout()), target.timeout());
+                    ChangeRequests.through(connection.client()).configuration(target.timeout()), target.timeout());
             output.list(now.groups().stream().map(group -> row(group, now)).toList());
         }
     }

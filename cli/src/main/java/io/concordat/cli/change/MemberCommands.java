@@ -10,9 +10,9 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.MemberArgument;
 import io.concordat.cli.internal.VersionColumns;
-import io.concordat.client.ClusterChanges;
 import io.concordat.client.MemberAddress;
 import io.concordat.client.MemberProgress;
+import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.files.HostAddress;
 import io.concordat.node.Invitations;
 import io.concordat.node.internal.json.Json;
@@ -64,7 +64,7 @@ public final class MemberCommands {
     void ls(@Mixin ClientOptions target, @Mixin Output output) {
         try (ClusterConnection connection = target.ofFirstGroup().connect()) {
             List<MemberProgress> members = ClientOptions.awaitRead(
-                    ClusterChanges.through(connection.client()).members(target.timeout()), target.timeout());
+                    ChangeRequests.through(connection.client()).members(target.timeout()), target.timeout());
             List<Integer> reachable = members.stream()
                     .filter(MemberProgress::reachable)
                     .map(progress -> progress.member().node())

@@ -62,8 +62,7 @@ public record ClusterStatus(TreeMap<Integer, Answer> answers) {
     }
 
     /** Asks {@code nodes} once more, and keeps the last answers of the others. */
-    private ClusterStatus again(
-            ClientCore client, List<Integer> nodes, long index, Duration wait, Duration timeout) {
+    private ClusterStatus again(ClientCore client, List<Integer> nodes, long index, Duration wait, Duration timeout) {
         TreeMap<Integer, CompletableFuture<StatusReply>> asked = new TreeMap<>();
         nodes.forEach(n -> asked.put(n, client.status(n, index, wait, timeout)));
         TreeMap<Integer, Answer> all = new TreeMap<>(answers);

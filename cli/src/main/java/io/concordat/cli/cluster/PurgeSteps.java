@@ -9,7 +9,7 @@ import io.concordat.change.internal.PurgeReport;
 import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.internal.PlainText;
-import io.concordat.client.Administration;
+import io.concordat.client.internal.change.Administration;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.wire.ClientWire.StatusReply;

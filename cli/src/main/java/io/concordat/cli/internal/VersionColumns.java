@@ -5,6 +5,7 @@ import io.concordat.cli.CommandFailed;
 import io.concordat.client.ClusterChanges;
 import io.concordat.client.CodeVersion;
 import io.concordat.client.NodeVersions;
+import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.node.internal.json.Json;
 import java.time.Duration;
@@ -26,7 +27,7 @@ public final class VersionColumns {
 
     /** {@code client} is one of group 0. A node that does not answer in time gets no columns. */
     public static VersionColumns ask(ClientCore client, Collection<Integer> reachable, Duration timeout) {
-        ClusterChanges changes = ClusterChanges.through(client);
+        ClusterChanges changes = ChangeRequests.through(client);
         List<CompletableFuture<NodeVersions>> asked =
                 reachable.stream().map(node -> changes.versions(node, timeout)).toList();
         VersionColumns columns = new VersionColumns();

@@ -6,7 +6,7 @@ import io.concordat.cli.ClientOptions;
 import io.concordat.cli.CommandFailed;
 import io.concordat.cli.Output;
 import io.concordat.cli.internal.PathArguments;
-import io.concordat.client.Proofs;
+import io.concordat.client.internal.group.Proofs;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.FileErrors;

@@ -22,8 +22,6 @@ import io.concordat.bytes.Protobuf;
 import io.concordat.cli.gates.fixture.raft.CleanProtocol;
 import io.concordat.cli.gates.fixture.raft.ImpureProtocol;
 import io.concordat.cli.gates.fixture.storage.Wall;
-import io.concordat.client.ClientSession;
-import io.concordat.client.internal.core.ClientCore;
 import io.concordat.net.internal.text.SavedText;
 import io.concordat.runtime.internal.ControlCharacters;
 import io.concordat.runtime.internal.LibraryJar;

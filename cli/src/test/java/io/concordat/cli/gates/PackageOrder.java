@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 final class PackageOrder {
     static final Map<String, String> TOP_DOWN = Map.of(
             "client",
-            "change approval survey feed core session reads routing link",
+            "group change approval survey feed core session reads routing link",
             "node",
             "restore local founding forming http member meters directory code process",
             "net",

@@ -17,7 +17,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.NewMember;
 import io.concordat.net.Ed25519Key;
-import io.concordat.node.ClusterInit;
+import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.remote.ConcordatAdmin;
@@ -66,8 +66,7 @@ class VerifyEpochsTest {
             Ed25519Key key = Ed25519Key.generate(new SecureRandom());
             int port = PortAllocator.freeRun(2);
             admin.addLearner(key.publicKey(), new MemberAddress("127.0.0.1", port, port + 1));
-            ClusterInit.join(
-                    cluster.home(5), cluster.facts(), admin.history(), new NewMember(5, key, null, Settings.NONE));
+            NewHome.join(cluster.home(5), cluster.facts(), admin.history(), new NewMember(5, key, null, Settings.NONE));
             cluster.start(5);
             admin.set("protocol", "pbft");
             first = admin.history().boundary(EPOCH).index() + 1;

@@ -56,7 +56,6 @@ public final class ByzantineNode implements UnaryOperator<HostSetup> {
     }
 
     /** {@code DIR/node-I KINDS}: a node process that behaves in these ways. */
-    @SuppressWarnings("deprecation") // That entry is meant for this module.
     public static void main(String[] args) {
         Path home = Path.of(args[0]);
         NodeMain.main(

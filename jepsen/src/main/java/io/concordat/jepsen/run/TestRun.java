@@ -128,7 +128,6 @@ public final class TestRun {
         }
     }
 
-    @SuppressWarnings("deprecation") // Those methods are meant for this class.
     private TestedCluster cluster(FaultTools tools) throws IOException {
         TestedMachine machine = workload instanceof TypedWorkload<?, ?> typed ? typed.machine() : null;
         Map<String, String> settings = new HashMap<>(Map.of("jvm.heap", "256MiB", "snapshot.every-commands", "300"));
@@ -306,7 +305,6 @@ public final class TestRun {
                 (System.nanoTime() - began) / 1e9);
     }
 
-    @SuppressWarnings("deprecation") // That method is meant for this class.
     private Optional<String> differingValues() {
         Map<Integer, Path> homes = new HashMap<>();
         for (int node = 1; node <= plan.nodes(); node++) {

@@ -1,9 +1,5 @@
 package io.concordat.client;
 
-import io.concordat.change.Configuration;
-import io.concordat.change.GroupDefinition;
-import io.concordat.change.internal.Abilities;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -17,28 +13,6 @@ import java.util.List;
 public record CodeVersion(String group, String service, String active, List<String> available) {
     public CodeVersion {
         available = List.copyOf(available);
-    }
-
-    static List<CodeVersion> allOf(Configuration configuration, Abilities node) {
-        List<CodeVersion> all = new ArrayList<>();
-        configuration
-                .types()
-                .forEach((type, version) -> all.add(
-                        new CodeVersion(type, "", version, node.machines().getOrDefault(type, List.of()))));
-        for (GroupDefinition group : configuration.groups()) {
-            if (configuration.typeOf(group).isPresent()) {
-                continue;
-            }
-            boolean machine = group.services().isEmpty();
-            for (int i = 0; i < group.versions().size(); i++) {
-                String service = machine ? "" : group.services().get(i);
-                List<String> available = machine
-                        ? node.machines().getOrDefault(group.name(), List.of())
-                        : node.services().getOrDefault(service, List.of());
-                all.add(new CodeVersion(group.name(), service, group.versions().get(i), available));
-            }
-        }
-        return all;
     }
 
     /** Such as {@code main/counter} for a service, and {@code ledger} for a state machine. */

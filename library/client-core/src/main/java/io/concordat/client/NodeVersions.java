@@ -1,7 +1,5 @@
 package io.concordat.client;
 
-import io.concordat.change.internal.NodeReport;
-import io.concordat.change.internal.Revisions;
 import java.util.List;
 
 /**
@@ -15,19 +13,5 @@ import java.util.List;
 public record NodeVersions(int node, String release, int revision, int newestRevision, List<CodeVersion> code) {
     public NodeVersions {
         code = List.copyOf(code);
-    }
-
-    static NodeVersions of(String release, NodeReport report) {
-        return new NodeVersions(
-                report.node(),
-                release,
-                report.configuration().revision(),
-                report.abilities().revision(),
-                CodeVersion.allOf(report.configuration(), report.abilities()));
-    }
-
-    /** A node that cannot change its configuration gives no report, and stays in the oldest revision. */
-    static NodeVersions unchanging(int node, String release) {
-        return new NodeVersions(node, release, Revisions.OLDEST, Revisions.OLDEST, List.of());
     }
 }

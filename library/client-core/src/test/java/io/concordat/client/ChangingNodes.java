@@ -31,6 +31,7 @@ import io.concordat.change.internal.Release;
 import io.concordat.client.FakeNodes.Arrived;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.client.internal.survey.Survey;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;

@@ -17,6 +17,7 @@ import io.concordat.change.internal.Objection;
 import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Revisions;
 import io.concordat.change.internal.Succession;
+import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.survey.Survey;
 import io.concordat.config.Settings;
@@ -50,7 +51,7 @@ class ClusterChangesTest {
     private void start(String protocol) {
         nodes = new ChangingNodes(protocol, 4);
         client = nodes.client();
-        changes = ClusterChanges.through(client);
+        changes = ChangeRequests.through(client);
     }
 
     private <T> T done(CompletableFuture<T> change, Duration within) {
@@ -208,7 +209,7 @@ class ClusterChangesTest {
 
     @Test
     void twoAdministratorsBothGetTheirChange() {
-        CompletableFuture<Configuration> other = set(ClusterChanges.through(nodes.client()), "b");
+        CompletableFuture<Configuration> other = set(ChangeRequests.through(nodes.client()), "b");
 
         Configuration mine = done(set(changes, "a"), Duration.ofMillis(500));
 

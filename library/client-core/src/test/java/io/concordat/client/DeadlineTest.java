@@ -8,10 +8,12 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.client.internal.session.ObservedSession;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.group.ClientGroup;
+import io.concordat.client.internal.group.ServiceContext;
+import io.concordat.client.internal.session.ObservedSession;
 import io.concordat.client.internal.session.SessionListener;
 import java.time.Duration;
 import java.util.ArrayList;

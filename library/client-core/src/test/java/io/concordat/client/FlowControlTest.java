@@ -3,8 +3,8 @@ package io.concordat.client;
 import static io.concordat.client.ClientFixture.submit;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.client.internal.session.ObservedSession;
 import io.concordat.api.Outcome;
+import io.concordat.client.internal.session.ObservedSession;
 import io.concordat.config.Limits;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +70,9 @@ class FlowControlTest {
     void endedSessionsFreeTheirRoom() {
         List<ClientSession> sessions = everybodySubmits();
         long answered = nodes.arrived.size();
-        sessions.stream().limit(answered).forEach(s -> ((ObservedSession) s).core().end(new Outcome.Refused("SESSION_LOST", "over")));
+        sessions.stream()
+                .limit(answered)
+                .forEach(s -> ((ObservedSession) s).core().end(new Outcome.Refused("SESSION_LOST", "over")));
         world.settle();
         assertThat(nodes.arrived).hasSizeGreaterThan((int) answered);
     }

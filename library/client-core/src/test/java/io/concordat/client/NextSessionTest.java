@@ -6,6 +6,8 @@ import io.concordat.api.Group;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.group.ClientGroup;
+import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.client.internal.session.Sequence;
 import io.concordat.client.internal.session.SharedSession;
 import io.concordat.config.Limits;

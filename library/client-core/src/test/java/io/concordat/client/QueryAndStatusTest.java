@@ -7,6 +7,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.change.Administration;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.Frame;

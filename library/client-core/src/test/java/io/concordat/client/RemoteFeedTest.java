@@ -9,6 +9,7 @@ import io.concordat.api.Subscription;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Roster;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.feed.internal.FeedBatch;
 import io.concordat.feed.internal.FeedPage;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
+import io.concordat.client.internal.group.ServiceContext;
 import io.concordat.client.internal.session.SessionListener;
 import io.concordat.error.ErrorCode;
 import java.time.Duration;
@@ -166,8 +167,7 @@ class SessionControlTest {
     @Test
     void aSessionThatIsClosedBeforeItOpensStillExecutesItsCommands() {
         nodes.opens = false;
-        ClientSession session =
-                ServiceContext.of(world.client).startSession(ClientFixture.TTL, SessionListener.NONE);
+        ClientSession session = ServiceContext.of(world.client).startSession(ClientFixture.TTL, SessionListener.NONE);
         CompletableFuture<Outcome> outcome = submit(session, "a");
         CompletableFuture<Void> closed = session.close(ClientFixture.LONG);
         world.settle();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.approval.internal.Threshold;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.Revisions;
+import io.concordat.client.internal.change.ChangeRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +43,7 @@ class SlowVotersTest {
                         .withKey(ChangingNodes.member(54, true).key()))
                 .after(nodes.present);
         nodes.approvals.put(other.key(), nodes.pending.digest());
-        changes = ClusterChanges.through(nodes.client());
+        changes = ChangeRequests.through(nodes.client());
     }
 
     private CompletableFuture<?> begin(String call) {

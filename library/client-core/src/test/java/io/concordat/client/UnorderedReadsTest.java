@@ -10,6 +10,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.Protobuf;
 import io.concordat.client.FakeNodes.Arrived;
+import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.transport.Frame;

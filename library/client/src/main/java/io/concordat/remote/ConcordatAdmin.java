@@ -17,17 +17,18 @@ import io.concordat.change.internal.KeyInheritance;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.PbftDefences;
-import io.concordat.client.Administration;
 import io.concordat.client.ClientException;
-import io.concordat.client.ClientShutdown;
 import io.concordat.client.ClusterChanges;
+import io.concordat.client.Leadership;
 import io.concordat.client.MemberAddress;
 import io.concordat.client.MemberProgress;
 import io.concordat.client.NodeVersions;
 import io.concordat.client.PendingChange;
 import io.concordat.client.UpgradeOption;
 import io.concordat.client.UpgradePlan;
+import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.group.ClientShutdown;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
@@ -91,11 +92,13 @@ public final class ConcordatAdmin implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    static ConcordatAdmin of(KnownCluster cluster, ClientIdentity identity, Duration timeout) {
+    /** Only for the other modules of Concordat. */
+    @SuppressWarnings("exports")
+    public static ConcordatAdmin of(KnownCluster cluster, ClientIdentity identity, Duration timeout) {
         ClientResources resources = new ClientResources(cluster, identity, 1);
         ClientCore client = resources.newClientOfAllGroups();
         return new ConcordatAdmin(
-                new Connected(resources, client, new AtomicBoolean()), ClusterChanges.through(client), timeout);
+                new Connected(resources, client, new AtomicBoolean()), ChangeRequests.through(client), timeout);
     }
 
     /** With {@code cluster.toml} in the same directory, and a minute for each call. */
@@ -116,41 +119,6 @@ public final class ConcordatAdmin implements AutoCloseable {
     /** As {@link ConcordatClient#connectToPeers}. */
     public static ConcordatAdmin connectToPeers(String peers, Path secretFile, Duration timeout) {
         return ClientSource.peers(peers, secretFile).open(ConcordatAdmin::of, Map.of(), timeout);
-    }
-
-    /**
-     * For a node, which has its epochs in memory. No file is read or written.
-     *
-     * @deprecated unsupported: it is exported only for the other modules of Concordat
-     */
-    @Deprecated
-    @SuppressWarnings("exports") // for the other modules of Concordat
-    public static ConcordatAdmin open(ClusterFile first, EpochHistory history, ClientFile identity, Duration timeout) {
-        return of(new KnownCluster(first, history, null), ClientIdentity.of(identity), timeout);
-    }
-
-    /**
-     * As above, with the file {@code addresses.toml} of {@code directory}.
-     *
-     * @deprecated unsupported: it is exported only for the other modules of Concordat
-     */
-    @Deprecated
-    @SuppressWarnings("exports") // for the other modules of Concordat
-    public static ConcordatAdmin open(
-            Path directory, ClusterFile first, EpochHistory history, ClientFile identity, Duration timeout) {
-        return open(directory, first, history, ClientIdentity.in(directory, identity), timeout);
-    }
-
-    /**
-     * As above, with the certificates that the node has in use.
-     *
-     * @deprecated unsupported: it is exported only for the other modules of Concordat
-     */
-    @Deprecated
-    @SuppressWarnings("exports") // for the other modules of Concordat
-    public static ConcordatAdmin open(
-            Path directory, ClusterFile first, EpochHistory history, ClientIdentity identity, Duration timeout) {
-        return of(KnownCluster.addressedBy(directory, first, history), identity, timeout);
     }
 
     /** The same connection with another timeout for each call. */
@@ -178,24 +146,14 @@ public final class ConcordatAdmin implements AutoCloseable {
         return changes;
     }
 
-    /**
-     * Epoch 0.
-     *
-     * @deprecated unsupported: it is exported only for the other modules of Concordat
-     */
-    @Deprecated
-    @SuppressWarnings("exports") // for the other modules of Concordat
+    /** Only for the other modules of Concordat: epoch 0. */
+    @SuppressWarnings("exports")
     public ClusterFile first() {
         return connected.resources.first();
     }
 
-    /**
-     * The epochs that this client has verified so far.
-     *
-     * @deprecated unsupported: it is exported only for the other modules of Concordat
-     */
-    @Deprecated
-    @SuppressWarnings("exports") // for the other modules of Concordat
+    /** Only for the other modules of Concordat: the epochs that this client has verified. */
+    @SuppressWarnings("exports")
     public EpochHistory history() {
         return connected.client.history();
     }
@@ -615,8 +573,11 @@ public final class ConcordatAdmin implements AutoCloseable {
         return inGroups(GroupOperations::saveSnapshots);
     }
 
-    /** As {@link Administration#transferLeadership}. */
-    public Administration.Leadership transferLeadership(String group, int node) {
+    /**
+     * Makes {@code node} the leader of {@code group}, or with 0 another member than the present leader. Fails with
+     * NO_SUCH_NODE or TRANSFER_FAILED. Under PBFT the primary need not help, and its view may still end after TIMEOUT.
+     */
+    public Leadership transferLeadership(String group, int node) {
         return inGroups(groups -> groups.transferLeadership(group, node));
     }
 

@@ -4,11 +4,11 @@ import io.concordat.api.CallObserver;
 import io.concordat.api.Codec;
 import io.concordat.api.Group;
 import io.concordat.api.TypedGroup;
-import io.concordat.client.ClientGroup;
-import io.concordat.client.ClusterChanges;
 import io.concordat.client.MemberStatus;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
@@ -204,7 +204,7 @@ public final class ConcordatClient implements AutoCloseable {
             if (status.members().stream().allMatch(member -> member.epoch() <= epoch)) {
                 return CompletableFuture.completedFuture(status);
             }
-            return ClusterChanges.through(first)
+            return ChangeRequests.through(first)
                     .refresh(limit)
                     .handle((newest, failure) -> first.epoch() > epoch && !groups.isClosed())
                     .thenCompose(later -> later ? status(limit) : CompletableFuture.completedFuture(status));
@@ -225,7 +225,8 @@ public final class ConcordatClient implements AutoCloseable {
     private CompletableFuture<List<MemberStatus>> statusOf(ClusterFile.GroupEntry group, Duration limit) {
         ClientResources resources = groups.resources();
         try {
-            return MemberStatus.ofAll(clientGroup(group.name()), limit)
+            return clientGroup(group.name())
+                    .statuses(limit)
                     .thenApply(members -> resources.hasRemoved(group.id()) ? List.of() : members);
         } catch (IllegalArgumentException e) {
             if (resources.hasRemoved(group.id())) {

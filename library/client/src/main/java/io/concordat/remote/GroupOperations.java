@@ -1,11 +1,12 @@
 package io.concordat.remote;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.client.Administration;
 import io.concordat.client.ClientException;
+import io.concordat.client.Leadership;
 import io.concordat.client.MemberStatus;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.change.Administration;
 import io.concordat.error.ErrorCode;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +48,7 @@ final class GroupOperations {
                 .thenApply(index -> new SavedSnapshot(member.group(), member.node(), index));
     }
 
-    CompletableFuture<Administration.Leadership> transferLeadership(String group, int node) {
+    CompletableFuture<Leadership> transferLeadership(String group, int node) {
         return of(group).transferLeadership(node, timeout);
     }
 

@@ -1,7 +1,6 @@
 package io.concordat.node;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Settings;
@@ -143,30 +142,6 @@ public record ClusterInit(
                 .secret(ClientFile.NAME, client.write())
                 .secret(ClientFile.ADMIN, admin.write()));
         NewHome.writeAll(homes);
-    }
-
-    /**
-     * Writes the directory of a member that a change has added. {@code node.toml} comes last, so after a crash the call
-     * can be repeated. Files that are there already must have the same keys.
-     *
-     * @param first epoch 0, as all members have it
-     * @param history with the configuration of an epoch in which the node is a member
-     * @throws ConfigRefused if the node is no member with this key, or the directory is that of another node
-     * @deprecated unsupported: it is exported only for the other modules of Concordat
-     */
-    @Deprecated
-    public static void join(Path directory, ClusterFile first, EpochHistory history, NewMember member)
-            throws IOException {
-        if (history.configuration() == null
-                || history.roster()
-                        .member(member.node())
-                        .filter(found -> found.key().equals(member.key().publicKey()))
-                        .isEmpty()) {
-            throw ConfigRefused.usage(
-                    "epoch " + history.epoch() + " has no node " + member.node() + " with this key",
-                    "a member that the cluster has added");
-        }
-        NewHome.of(directory, first, member).epochs(history).write();
     }
 
     /** Throws {@link ConfigRefused} unless {@code directory} is new, empty, or holds empty volumes for nodes. */

@@ -10,7 +10,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.StoredSnapshots;
-import io.concordat.client.Administration;
+import io.concordat.client.internal.change.Administration;
 import io.concordat.engine.HostSetup;
 import io.concordat.files.ClientFile;
 import io.concordat.protocol.SnapshotMark.SnapshotId;

@@ -15,6 +15,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.NewMember;
 import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.protocol.Receipt;
 import io.concordat.remote.ConcordatAdmin;
@@ -137,7 +138,7 @@ class ConcordatAdminTest {
         int port = PortAllocator.freeRun(2);
         ClusterMember added = admin.addLearner(key.publicKey(), new MemberAddress("127.0.0.1", port, port + 1));
         NewMember files = new NewMember(2, key, ClientFile.read(home.resolve("client.toml")), Settings.NONE);
-        ClusterInit.join(home.resolve("new"), first, admin.history(), files);
+        NewHome.join(home.resolve("new"), first, admin.history(), files);
         members.put(added.node(), Concordat.node(home.resolve("new")).start());
 
         admin.replace(1, added.node());

@@ -14,6 +14,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NewMember;
 import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ class GrowingGroupOfOneTest {
             Ed25519Key key = Ed25519Key.generate(new SecureRandom());
             int added = admin.addLearner(key.publicKey(), new MemberAddress("127.0.0.1", port + 10, port + 11))
                     .node();
-            ClusterInit.join(
+            NewHome.join(
                     second,
                     ClusterFile.read(home.resolve(ClusterFile.NAME)),
                     admin.history(),

@@ -12,6 +12,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NewMember;
 import io.concordat.net.Ed25519Key;
+import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
@@ -87,7 +88,7 @@ final class PortCluster implements AutoCloseable {
                         key.publicKey(), address(admin.configuration().lastNode() + 1))
                 .node();
         ClientFile client = ClientFile.read(directory.resolve(ClientFile.NAME));
-        ClusterInit.join(home(node), first, admin.history(), new NewMember(node, key, client, Settings.NONE));
+        NewHome.join(home(node), first, admin.history(), new NewMember(node, key, client, Settings.NONE));
         start(node);
         return node;
     }

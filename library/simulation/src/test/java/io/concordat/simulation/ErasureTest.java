@@ -15,7 +15,7 @@ import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.PurgeReport;
 import io.concordat.change.internal.PurgeState;
 import io.concordat.change.internal.StoredSnapshots;
-import io.concordat.client.Administration;
+import io.concordat.client.internal.change.Administration;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.engine.internal.log.disk.InMemoryFolder;
 import io.concordat.protocol.SnapshotMark.SnapshotId;

@@ -10,7 +10,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientGroup;
+import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.raft.RaftFactory;

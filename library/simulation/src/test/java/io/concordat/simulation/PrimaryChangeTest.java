@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.change.internal.Dismissal;
 import io.concordat.change.internal.Rotation;
-import io.concordat.client.Administration;
-import io.concordat.client.Administration.Leadership;
+import io.concordat.client.Leadership;
+import io.concordat.client.internal.change.Administration;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.pbft.PbftMessage;
 import io.concordat.protocol.Effect;

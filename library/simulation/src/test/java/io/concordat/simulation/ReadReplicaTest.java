@@ -4,7 +4,7 @@ import static io.concordat.simulation.ScriptedChanges.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
-import io.concordat.client.Administration;
+import io.concordat.client.internal.change.Administration;
 import io.concordat.runtime.internal.Overlap;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.clients.SimulatedClient;

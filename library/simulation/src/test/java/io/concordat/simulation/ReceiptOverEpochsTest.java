@@ -5,7 +5,7 @@ import static io.concordat.simulation.ScriptedChanges.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.client.Proofs;
+import io.concordat.client.internal.group.Proofs;
 import io.concordat.protocol.ProofRules.ProofContext;
 import io.concordat.protocol.Receipt;
 import io.concordat.simulation.internal.clients.SimulatedClient;

@@ -8,8 +8,8 @@ import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
-import io.concordat.client.Administration;
-import io.concordat.client.ClusterChanges;
+import io.concordat.client.internal.change.Administration;
+import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.crypto.Signer;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
@@ -40,7 +40,7 @@ class SeveralAdministratorsTest {
     private CompletableFuture<Configuration> upgradeAs(int number) {
         cluster.decisions.asked(
                 key(number).publicKey(), (present, decided) -> decided.equals(upgraded(present.next())));
-        return ClusterChanges.through(client(key(number))).change(SeveralAdministratorsTest::upgraded, TIMEOUT);
+        return ChangeRequests.through(client(key(number))).change(SeveralAdministratorsTest::upgraded, TIMEOUT);
     }
 
     /** A change that needs all voters. */
@@ -51,7 +51,7 @@ class SeveralAdministratorsTest {
     @Test
     void onlyTheChangesOfTheThreeTakeEffect() {
         world.pass(2_000);
-        assertThat(world.await(ClusterChanges.through(client(key(0))).pendingChanges(TIMEOUT)))
+        assertThat(world.await(ChangeRequests.through(client(key(0))).pendingChanges(TIMEOUT)))
                 .singleElement()
                 .satisfies(takeover -> assertThat(takeover.approvers())
                         .extracting(EnrolledClient::key)

@@ -2,7 +2,7 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.client.Administration;
+import io.concordat.client.internal.change.Administration;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

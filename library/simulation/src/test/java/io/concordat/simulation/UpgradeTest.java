@@ -3,7 +3,7 @@ package io.concordat.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.change.internal.Revisions;
-import io.concordat.client.Administration;
+import io.concordat.client.internal.change.Administration;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.raft.RaftFactory;

@@ -10,9 +10,9 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.Proposal;
-import io.concordat.client.Administration;
-import io.concordat.client.ClusterChanges;
 import io.concordat.client.PendingChange;
+import io.concordat.client.internal.change.Administration;
+import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.crypto.Signer;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
@@ -88,17 +88,16 @@ class WithdrawalTest {
     }
 
     private void withdraw(int administrator) {
-        world.await(ClusterChanges.through(client(administrator)).withdrawApproval(TIMEOUT));
+        world.await(ChangeRequests.through(client(administrator)).withdrawApproval(TIMEOUT));
     }
 
     /** Without the changes of the simulator's hostile administrator. */
     private List<PendingChange> listed() {
-        return world.await(ClusterChanges.through(client(0)).pendingChanges(TIMEOUT)).stream()
+        return world.await(ChangeRequests.through(client(0)).pendingChanges(TIMEOUT)).stream()
                 .filter(change -> change.next().equals(next))
                 .toList();
     }
 
-    @SuppressWarnings("deprecation") // the only way to send single operations
     private CompletableFuture<Bytes> ask(int administrator, int node, int operation, Bytes payload) {
         return Administration.through(client(administrator)).operation(node, operation, payload, TIMEOUT);
     }

@@ -2,7 +2,7 @@ package io.concordat.services.internal;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ServiceContext;
+import io.concordat.client.internal.group.ServiceContext;
 import io.concordat.services.ServiceLink;
 import java.util.concurrent.CompletableFuture;
 

@@ -2,12 +2,12 @@ package io.concordat.services.lock;
 
 import io.concordat.api.Group;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientGroup;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ServiceContext;
 import io.concordat.client.internal.CloseHooks;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.group.ClientGroup;
+import io.concordat.client.internal.group.ServiceContext;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.InvisibleEnds;
 import io.concordat.runtime.internal.Logs;
@@ -57,11 +57,8 @@ public final class LockClient implements AutoCloseable {
 
     private boolean closed;
 
-    /**
-     * For a group that mounts the lock service. The caller closes {@code cluster}. Throws {@link
-     * IllegalArgumentException} for holds that could outlast their session, and with it the lock. Before that, it waits
-     * for the members to confirm the limit. If the limit is lowered later, leases are shortened.
-     */
+    /** Only for the other modules of Concordat: as {@link #of}. The caller closes {@code cluster}. */
+    @SuppressWarnings("exports")
     public LockClient(ClientCore cluster, LockOptions options) {
         this.context = ServiceContext.of(cluster);
         if (options.session().compareTo(cluster.longestSession()) > 0) {
@@ -76,7 +73,11 @@ public final class LockClient implements AutoCloseable {
         context.closeWithClient(() -> stop(true), ended);
     }
 
-    /** Throws {@link IllegalArgumentException} for a group that this library did not make. */
+    /**
+     * For a group that mounts the lock service. Throws {@link IllegalArgumentException} for a group that this library
+     * did not make, and for holds that could outlast their session, and with it the lock. Before that, it waits for the
+     * members to confirm the limit. If the limit is lowered later, leases are shortened.
+     */
     public static LockClient of(Group group, LockOptions options) {
         if (group instanceof ClientGroup ours) {
             return new LockClient(ours.client(), options);

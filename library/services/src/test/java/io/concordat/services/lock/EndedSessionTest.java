@@ -3,8 +3,8 @@ package io.concordat.services.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.runtime.ThreadRuntime;

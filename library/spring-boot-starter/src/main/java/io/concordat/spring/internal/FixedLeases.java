@@ -5,9 +5,9 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.ClientException;
-import io.concordat.client.ClientGroup;
 import io.concordat.client.ClientSession;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.error.ErrorCode;
 import io.concordat.services.ServiceCatalog.LockProvider;
 import io.concordat.services.ServiceLink;
@@ -187,8 +187,7 @@ public final class FixedLeases {
         }
     }
 
-    private synchronized CompletableFuture<ClientSession> open(
-            ClientCore cluster, Duration lease, Deadline deadline) {
+    private synchronized CompletableFuture<ClientSession> open(ClientCore cluster, Duration lease, Deadline deadline) {
         Duration twice = lease.multipliedBy(2);
         Duration life = twice.compareTo(SHORTEST_SESSION) > 0 ? twice : SHORTEST_SESSION;
         newest = cluster.openSession(life, deadline.remaining()).thenApply(session -> {

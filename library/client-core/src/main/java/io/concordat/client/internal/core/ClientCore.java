@@ -10,7 +10,6 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.RemovedGroup;
 import io.concordat.client.ClientSession;
-import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.CloseHooks;
 import io.concordat.client.internal.DialerByName;
 import io.concordat.client.internal.Durations;
@@ -20,6 +19,7 @@ import io.concordat.client.internal.ObservedCalls;
 import io.concordat.client.internal.UserCode;
 import io.concordat.client.internal.link.Backoff;
 import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.Messages.Answer;
@@ -224,8 +224,7 @@ public final class ClientCore implements AutoCloseable {
 
     private CompletableFuture<ClientSession> open(
             @Nullable Bytes nonce, Duration timeToLive, Duration timeout, SessionListener listener) {
-        SessionCore session = sessions.start(
-                nonce, timeToLive, timeout, listener.receiver(), SessionCore.Use.EXPLICIT);
+        SessionCore session = sessions.start(nonce, timeToLive, timeout, listener.receiver(), SessionCore.Use.EXPLICIT);
         return session.whenOpen(new ObservedSession(session, context));
     }
 

@@ -2,7 +2,6 @@ package io.concordat.client.internal.link;
 
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.client.internal.ObservedCalls;

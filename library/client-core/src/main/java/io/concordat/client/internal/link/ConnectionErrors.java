@@ -1,7 +1,6 @@
 package io.concordat.client.internal.link;
 
 import io.concordat.change.internal.MemberNames;
-import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;

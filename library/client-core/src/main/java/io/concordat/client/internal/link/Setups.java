@@ -2,7 +2,6 @@ package io.concordat.client.internal.link;
 
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
-import io.concordat.client.ClientSetup;
 import io.concordat.config.Limits;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;

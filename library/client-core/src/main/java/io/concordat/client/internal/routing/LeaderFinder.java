@@ -1,7 +1,7 @@
 package io.concordat.client.internal.routing;
 
-import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.link.Backoff;
+import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.concordat.client.internal.routing;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.link.Backoff;
 import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.Messages.Answer;

@@ -2,9 +2,9 @@ package io.concordat.client.internal.session;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.link.Backoff;
 import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.client.internal.link.SentBundle;
 import io.concordat.runtime.internal.Overlap;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.concordat.client.internal.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.client.ClientSetup;
+import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import java.util.List;
 import java.util.TreeSet;

@@ -9,11 +9,11 @@ import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.client.ClientException;
-import io.concordat.client.ClientSetup;
-import io.concordat.client.ClusterChanges;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.KnownEpochs;
+import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.error.ErrorCode;
@@ -252,7 +252,7 @@ public final class ClientResources {
     }
 
     private static void refresh(ClientCore client) {
-        Futures.await(ClusterChanges.through(client).refresh(SEARCH), SEARCH);
+        Futures.await(ChangeRequests.through(client).refresh(SEARCH), SEARCH);
     }
 
     public EpochProofs proofs() {

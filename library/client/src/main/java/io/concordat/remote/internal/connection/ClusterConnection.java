@@ -2,10 +2,10 @@ package io.concordat.remote.internal.connection;
 
 import io.concordat.api.CallObserver;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.client.ClientGroup;
-import io.concordat.client.ClientShutdown;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.group.ClientGroup;
+import io.concordat.client.internal.group.ClientShutdown;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
@@ -125,22 +125,12 @@ public final class ClusterConnection implements AutoCloseable {
 
         private record Connected(NamedGroup named, ClientGroup group) {}
 
-        public Groups(ClusterFile cluster, ClientFile identity, Duration session, Duration timeout) {
-            this(KnownCluster.of(cluster), ClientIdentity.of(identity), session, timeout);
-        }
-
         /** For a node: with the file {@code addresses.toml} of its directory {@code home}. */
         public Groups(Path home, ClusterFile cluster, ClientFile identity, Duration session, Duration timeout) {
             this(home, cluster, ClientIdentity.in(home, identity), session, timeout);
         }
 
-        /**
-         * As above, with the certificates that the node has in use.
-         *
-         * @deprecated unsupported: it is exported only for the other modules of Concordat
-         */
-        @Deprecated
-        @SuppressWarnings("exports") // for the other modules of Concordat
+        /** As above, with the certificates that the node has in use. */
         public Groups(Path home, ClusterFile cluster, ClientIdentity identity, Duration session, Duration timeout) {
             this(KnownCluster.addressedBy(home, cluster, cluster.history()), identity, session, timeout);
             // A node reads its own replica, which needs no contact. So its groups never follow their names.
@@ -154,13 +144,7 @@ public final class ClusterConnection implements AutoCloseable {
             this.timeout = timeout;
         }
 
-        /**
-         * For a node, which passes on its verified epochs: the first members may be gone before the first request.
-         *
-         * @deprecated unsupported: it is exported only for the other modules of Concordat
-         */
-        @Deprecated
-        @SuppressWarnings("exports") // for the other modules of Concordat
+        /** For a node, which passes on its verified epochs: the first members may be gone before the first request. */
         public synchronized void learn(EpochHistory history) {
             if (resources != null) {
                 resources.learn(history.whole());

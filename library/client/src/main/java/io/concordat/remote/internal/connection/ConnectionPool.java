@@ -4,7 +4,6 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
-import io.concordat.remote.ConcordatClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,29 +11,18 @@ import java.util.List;
 /**
  * For tools that visit many groups. The connections share threads and sockets, and the sockets stay open for later
  * ones, so most groups need no handshake. Thread-safe.
- *
- * @deprecated unsupported: it is exported only for the other modules of Concordat. Use {@link ConcordatClient}
  */
-@Deprecated
 public final class ConnectionPool implements AutoCloseable {
     private final ClientResources resources;
     private final List<SharedConnections> sockets = new ArrayList<>();
     private boolean closed;
 
-    /** {@code history}: epochs that are verified already. No file is read or written. */
-    @SuppressWarnings("exports") // for the other modules of Concordat
-    public ConnectionPool(ClusterFile first, EpochHistory history, ClientFile identity) {
-        this(new KnownCluster(first, history, null), ClientIdentity.of(identity));
-    }
-
-    /** As above, with the file {@code addresses.toml} of {@code directory}. */
-    @SuppressWarnings("exports") // for the other modules of Concordat
+    /** {@code history}: epochs that are verified already. Of {@code directory}, only the addresses are read. */
     public ConnectionPool(Path directory, ClusterFile first, EpochHistory history, ClientFile identity) {
-        this(KnownCluster.addressedBy(directory, first, history), ClientIdentity.in(directory, identity));
-    }
-
-    private ConnectionPool(KnownCluster cluster, ClientIdentity identity) {
-        this.resources = new ClientResources(cluster, identity, ClientThreads.LOOPS);
+        this.resources = new ClientResources(
+                KnownCluster.addressedBy(directory, first, history),
+                ClientIdentity.in(directory, identity),
+                ClientThreads.LOOPS);
     }
 
     /** As {@link ClusterConnection#open(ClusterFile, ClientFile, String)}. The result may outlive the pool. */

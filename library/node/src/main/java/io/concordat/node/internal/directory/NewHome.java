@@ -66,6 +66,28 @@ public final class NewHome {
         return home.nodeFile(new NodeFile(member.node(), member.own()).write());
     }
 
+    /**
+     * Writes the directory of a member that a change has added. {@code node.toml} comes last, so after a crash the call
+     * can be repeated. Files that are there already must have the same keys.
+     *
+     * @param first epoch 0, as all members have it
+     * @param history with the configuration of an epoch in which the node is a member
+     * @throws ConfigRefused if the node is no member with this key, or the directory is that of another node
+     */
+    public static void join(Path directory, ClusterFile first, EpochHistory history, NewMember member)
+            throws IOException {
+        if (history.configuration() == null
+                || history.roster()
+                        .member(member.node())
+                        .filter(found -> found.key().equals(member.key().publicKey()))
+                        .isEmpty()) {
+            throw ConfigRefused.usage(
+                    "epoch " + history.epoch() + " has no node " + member.node() + " with this key",
+                    "a member that the cluster has added");
+        }
+        of(directory, first, member).epochs(history).write();
+    }
+
     /** Adds a file with a private key. */
     public NewHome secret(String name, String text) {
         contents.add(() -> DurableFiles.replaceSecret(directory.resolve(name), text));

@@ -22,10 +22,11 @@ import io.concordat.files.NodeFile;
 import io.concordat.net.Ed25519Key;
 import io.concordat.net.SecretFile;
 import io.concordat.net.internal.certificate.TlsCertificates;
-import io.concordat.node.ClusterInit;
 import io.concordat.node.Invitations;
 import io.concordat.node.internal.directory.DryRun;
+import io.concordat.node.internal.directory.NewHome;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.internal.connection.KnownCluster;
 import io.concordat.runtime.internal.Owner;
 import io.concordat.runtime.internal.PortableFiles;
 import io.concordat.storage.DataDirectory;
@@ -102,7 +103,7 @@ public final class JoinAttempt {
             // Root may have prepared mount points for the data.
             Owner.of(directory).giveTree(directory.resolve(NodeFile.DATA));
             if (Files.notExists(directory.resolve(NodeFile.NAME)) || !resumed) {
-                ClusterInit.join(directory, token.first(), history, member);
+                NewHome.join(directory, token.first(), history, member);
             }
             PortableFiles.deleteIfExists(directory.resolve(BEGUN));
         } catch (IOException e) {
@@ -291,7 +292,9 @@ public final class JoinAttempt {
     }
 
     private ConcordatAdmin connect(ClientFile identity) {
-        return ConcordatAdmin.open(
-                directory, token.first(), token.history(), new ClientIdentity(identity, certificates), timeout);
+        return ConcordatAdmin.of(
+                KnownCluster.addressedBy(directory, token.first(), token.history()),
+                new ClientIdentity(identity, certificates),
+                timeout);
     }
 }

@@ -23,6 +23,7 @@ import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.internal.connection.KnownCluster;
 import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.remote.internal.forming.FormingAnswer;
 import java.nio.file.Path;
@@ -62,7 +63,8 @@ final class Joining {
         ClientFile administrator = new ClientFile(
                 cluster.reading(plan.secret()).administrator(cluster.first().id()), true);
         ClientIdentity identity = new ClientIdentity(administrator, certificates);
-        try (ConcordatAdmin admin = ConcordatAdmin.open(home, cluster.first(), cluster.history(), identity, TIMEOUT)) {
+        try (ConcordatAdmin admin = ConcordatAdmin.of(
+                KnownCluster.addressedBy(home, cluster.first(), cluster.history()), identity, TIMEOUT)) {
             requireAble(progress.resultOf(admin.changes().configuration(TIMEOUT)));
             int replaced = predecessor(progress.resultOf(admin.changes().members(TIMEOUT)), admin.history());
             progress.resultOf(admin.changes().change(next -> withThisNode(next, replaced), TIMEOUT));

@@ -14,6 +14,7 @@ import io.concordat.net.Ed25519Key;
 import io.concordat.net.GuestService;
 import io.concordat.node.internal.member.NetworkEpochs;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.internal.connection.KnownCluster;
 import io.concordat.remote.internal.forming.FormSettings;
 import io.concordat.remote.internal.forming.FormingAnswer;
 import io.concordat.remote.internal.forming.Question;
@@ -137,8 +138,8 @@ public final class SecretHolder implements AutoCloseable {
         int node = epochs.self().node();
         ClientIdentity identity =
                 new ClientIdentity(new ClientFile(administrator, true), epochs.transport.certificates());
-        try (ConcordatAdmin admin =
-                ConcordatAdmin.open(epochs.directory.home(), first, epochs.known(), identity, ATTEMPT)) {
+        try (ConcordatAdmin admin = ConcordatAdmin.of(
+                KnownCluster.addressedBy(epochs.directory.home(), first, epochs.known()), identity, ATTEMPT)) {
             boolean stays = epochs.directory.own().settings().flag(FormSettings.LEARNER, false);
             while (!stays && isLearner(node) && !progress.isStopped()) {
                 try {

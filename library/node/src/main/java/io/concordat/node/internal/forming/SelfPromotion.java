@@ -10,6 +10,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.internal.connection.KnownCluster;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.OwnedThreads;
 import java.nio.file.Path;
@@ -47,7 +48,10 @@ public final class SelfPromotion implements AutoCloseable {
         try {
             ClientFile identity = ClientFile.read(home.resolve(ClientFile.NAME));
             SelfPromotion promotion = new SelfPromotion(
-                    ConcordatAdmin.open(home, first, history, new ClientIdentity(identity, certificates), ATTEMPT),
+                    ConcordatAdmin.of(
+                            KnownCluster.addressedBy(home, first, history),
+                            new ClientIdentity(identity, certificates),
+                            ATTEMPT),
                     identity,
                     right);
             promotion.thread.start();

@@ -14,6 +14,7 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
 import io.concordat.node.internal.forming.JoinSettings;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.internal.connection.KnownCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +39,8 @@ public final class PreparedJoin {
                     EpochsFile.readAsClient(clusterFile.toAbsolutePath().resolveSibling(""), first);
             ClientIdentity self =
                     new ClientIdentity(ClientFile.read(home.resolve(ClientFile.NAME)), chosen.certificates());
-            try (ConcordatAdmin cluster = ConcordatAdmin.open(home, first, known, self, timeout)) {
+            try (ConcordatAdmin cluster =
+                    ConcordatAdmin.of(KnownCluster.addressedBy(home, first, known), self, timeout)) {
                 Settings own = chosen.fitting(configuration(cluster, home));
                 return directory.join(first, cluster.history(), own);
             }

@@ -1,8 +1,8 @@
 package io.concordat.node.internal.http;
 
 import io.concordat.change.ClusterMember;
-import io.concordat.client.ClientGroup;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;

@@ -55,12 +55,7 @@ public final class NodeMain {
         main(home, new TreeMap<>(), customizer);
     }
 
-    /**
-     * As {@link #main(Path, UnaryOperator)}, with the machines of the groups that are not made of services.
-     *
-     * @deprecated unsupported: it is exported only for the other modules of Concordat
-     */
-    @Deprecated
+    /** As {@link #main(Path, UnaryOperator)}, with the machines of the groups that are not made of services. */
     public static void main(
             Path home, SortedMap<String, Supplier<StateMachine>> machines, UnaryOperator<HostSetup> customizer) {
         ErrorCode code;
@@ -86,21 +81,13 @@ public final class NodeMain {
     }
 
     /**
-     * Runs until SIGTERM; one line {@code ready node=I …} on stdout once it serves, or {@code removed node=I …}.
-     * Ends the process when storage fails.
-     *
-     * @param customizer may replace parts of the node, for tests with a Byzantine member
-     * @throws ConfigRefused for invalid configuration files
-     */
-    public static void run(Path home, UnaryOperator<HostSetup> customizer) throws StartRefused {
-        serve(home, RunningNode.start(NodeFile.read(home), home, new TreeMap<>(), NodeMain::die, customizer));
-    }
-
-    /**
-     * As {@link #run(Path, UnaryOperator)}. With a list of peers in {@code settings} or the environment, an empty
-     * directory first forms or joins a cluster, however long that takes.
+     * Runs until SIGTERM; one line {@code ready node=I …} on stdout once it serves, or {@code removed node=I …}. Ends
+     * the process when storage fails. With a list of peers in {@code settings} or the environment, an empty directory
+     * first forms or joins a cluster, however long that takes.
      *
      * @param settings as {@link io.concordat.NodeBuilder#set} takes them
+     * @param customizer may replace parts of the node, for tests with a Byzantine member
+     * @throws ConfigRefused for invalid configuration files
      */
     public static void run(Path home, SortedMap<String, String> settings, UnaryOperator<HostSetup> customizer)
             throws StartRefused {

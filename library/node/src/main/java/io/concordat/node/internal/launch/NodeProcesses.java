@@ -100,13 +100,7 @@ public final class NodeProcesses {
         return homes.first();
     }
 
-    /**
-     * The newest epochs that the directory or one of its nodes has stored.
-     *
-     * @deprecated unsupported: it is exported only for the other modules of Concordat
-     */
-    @Deprecated
-    @SuppressWarnings("exports") // for the other modules of Concordat
+    /** The newest epochs that the directory or one of its nodes has stored. */
     public EpochHistory history() {
         return homes.history();
     }

@@ -5,12 +5,13 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.SlowOpening;
-import io.concordat.client.ClientGroup;
-import io.concordat.client.ClientSetup;
-import io.concordat.client.ClientShutdown;
 import io.concordat.client.ClusterChanges;
 import io.concordat.client.internal.KnownEpochs;
+import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.group.ClientGroup;
+import io.concordat.client.internal.group.ClientShutdown;
+import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.files.ClusterFile.GroupEntry;
@@ -167,7 +168,7 @@ public final class LocalClients implements AutoCloseable {
         if (admin == null) {
             admin = newClient(0, setup.cluster().adminSeed());
         }
-        return ClusterChanges.through(admin).allowingForOpen(SlowOpening.ALLOWANCE);
+        return ChangeRequests.through(admin).allowingForOpen(SlowOpening.ALLOWANCE);
     }
 
     @Override

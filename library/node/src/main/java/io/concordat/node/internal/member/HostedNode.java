@@ -11,7 +11,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.MemberIdentity;
-import io.concordat.client.ClientGroup;
+import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.execution.MachineFailure;

@@ -9,6 +9,7 @@ import io.concordat.files.FileErrors;
 import io.concordat.files.HostAddress;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.remote.ConcordatAdmin;
+import io.concordat.remote.internal.connection.KnownCluster;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,8 +28,10 @@ public final class MissedMove {
         if (known.roster().members().size() == 1) {
             return false;
         }
-        try (ConcordatAdmin client =
-                ConcordatAdmin.open(directory.home(), directory.epochs().file(), known, directory.client(), SEARCH)) {
+        try (ConcordatAdmin client = ConcordatAdmin.of(
+                KnownCluster.addressedBy(directory.home(), directory.epochs().file(), known),
+                directory.client(),
+                SEARCH)) {
             Futures.await(client.changes().refresh(SEARCH), SEARCH);
             EpochHistory newest = client.history();
             ClusterMember before = directory.self(known);

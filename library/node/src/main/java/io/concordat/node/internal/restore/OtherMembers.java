@@ -1,7 +1,6 @@
 package io.concordat.node.internal.restore;
 
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.client.ClientGroup;
 import io.concordat.client.MemberStatus;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClientFile;
@@ -36,9 +35,8 @@ public final class OtherMembers {
         try (ClusterConnection.Groups groups =
                 new ClusterConnection.Groups(directory.home(), file, identity, TIMEOUT, TIMEOUT)) {
             groups.learn(known);
-            ClientGroup deciding =
-                    (ClientGroup) groups.group(file.groups().get(0).name());
-            List<MemberStatus> members = MemberStatus.ofAll(deciding, TIMEOUT).join();
+            List<MemberStatus> members =
+                    groups.group(file.groups().get(0).name()).statuses(TIMEOUT).join();
             // The removal of a member revokes the key with which it could ask.
             if (members.stream().anyMatch(member -> member.error().startsWith(ErrorCode.WRONG_IDENTITY.name()))) {
                 return "other members are running and refuse the key or the certificate of this one, as after its"

@@ -4,6 +4,7 @@ import io.concordat.change.Configuration;
 import io.concordat.client.ApprovalsNeeded;
 import io.concordat.client.ClusterChanges;
 import io.concordat.client.internal.Futures;
+import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
@@ -100,7 +101,7 @@ public final class SimulatedAdministrator {
         kill();
         process = new Incarnation(machine, process.number() + 1, "administrator-" + machine);
         ClientCore client = cluster.newClient(process, key, SimulatedCluster.GROUP, random);
-        return command.apply(ClusterChanges.through(client)).whenComplete((configuration, failure) -> {
+        return command.apply(ChangeRequests.through(client)).whenComplete((configuration, failure) -> {
             if (failure == null) {
                 cluster.epochs.returned(configuration);
             } else {

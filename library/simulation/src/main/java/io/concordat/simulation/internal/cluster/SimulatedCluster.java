@@ -3,9 +3,9 @@ package io.concordat.simulation.internal.cluster;
 import io.concordat.batch.internal.BatchDate;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.client.ClientSetup;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.internal.order.clocks.ClockMessage;
 import io.concordat.engine.internal.order.clocks.ClockMessage.ClockAnswer;
@@ -83,8 +83,7 @@ public final class SimulatedCluster extends SimulatedWorld implements NetworkObs
                 task -> time.after(1_000, process, Activity.WORKLOAD, task));
     }
 
-    public ClientCore newClient(
-            ClientDialer dialer, Signer key, int group, HostRuntime runtime, Executor callbacks) {
+    public ClientCore newClient(ClientDialer dialer, Signer key, int group, HostRuntime runtime, Executor callbacks) {
         KnownEpochs known = new KnownEpochs(
                 epochs.ofClient(),
                 plan.signatures.verifier(),

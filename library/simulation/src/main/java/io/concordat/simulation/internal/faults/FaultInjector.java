@@ -3,7 +3,7 @@ package io.concordat.simulation.internal.faults;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.DateTolerance;
 import io.concordat.change.internal.Revisions;
-import io.concordat.client.Administration;
+import io.concordat.client.internal.change.Administration;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.SimulationResult.InjectedFault;

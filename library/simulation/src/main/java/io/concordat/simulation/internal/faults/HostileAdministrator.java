@@ -13,7 +13,7 @@ import io.concordat.change.internal.Change;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
-import io.concordat.client.Administration;
+import io.concordat.client.internal.change.Administration;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
@@ -106,7 +106,6 @@ final class HostileAdministrator {
                         .toList());
     }
 
-    @SuppressWarnings("deprecation") // the only way to send single operations
     private CompletableFuture<Ready> ready(ClusterMember voter, Proposal proposal, Administration members) {
         int node = voter.node();
         if (cluster.byzantine.contains(node)) {

@@ -1,7 +1,7 @@
 package io.concordat.simulation.internal.restore;
 
 import io.concordat.api.Changes;
-import io.concordat.client.ClientGroup;
+import io.concordat.client.internal.group.ClientGroup;
 import java.util.concurrent.CompletableFuture;
 
 /** A program that follows the first group of a {@link Lineage}, and keeps its index from one cluster to the next. */

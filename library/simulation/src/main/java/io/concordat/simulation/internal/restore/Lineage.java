@@ -9,9 +9,9 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Revisions;
-import io.concordat.client.ClientGroup;
-import io.concordat.client.ClusterChanges;
+import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.host.restore.ReplayedNode;
 import io.concordat.engine.internal.host.restore.SavedStates;
@@ -189,7 +189,7 @@ public final class Lineage {
     }
 
     private CompletableFuture<Configuration> propose(UnaryOperator<Configuration> edit) {
-        return ClusterChanges.through(cluster.program(0).client()).change(edit, Surroundings.TIMEOUT);
+        return ChangeRequests.through(cluster.program(0).client()).change(edit, Surroundings.TIMEOUT);
     }
 
     /** New code needs all voters. */

@@ -8,7 +8,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.StoredSnapshots;
-import io.concordat.client.Administration;
+import io.concordat.client.internal.change.Administration;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.host.restore.SavedStates;

@@ -1,11 +1,12 @@
-package io.concordat.client;
+package io.concordat.client.internal.change;
 
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.NodeOperations;
+import io.concordat.client.ClientException;
+import io.concordat.client.Leadership;
 import io.concordat.client.internal.Futures;
-import io.concordat.client.internal.change.PrimaryChange;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.Messages;
@@ -35,8 +36,6 @@ public final class Administration {
     public static Administration through(ClientCore client) {
         return new Administration(client);
     }
-
-    public record Leadership(int leader, long term) {}
 
     /**
      * Makes {@code node} the leader, or with 0 another member than the present leader. Fails with NO_SUCH_NODE or

@@ -1,10 +1,11 @@
-package io.concordat.client;
+package io.concordat.client.internal.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.client.Proofs.ReceiptCollector;
+import io.concordat.client.ReceiptFixture;
+import io.concordat.client.internal.group.Proofs.ReceiptCollector;
 import io.concordat.config.Limits;
 import io.concordat.protocol.Receipt;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.concordat.client;
+package io.concordat.client.internal.group;
 
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.core.ClientCore;
@@ -11,13 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/**
- * Closes clients so that they leave nothing in the cluster: no lock, no reserved token and no session.
- *
- * @deprecated unsupported: it is exported only for the other modules of Concordat. {@code ConcordatClient.close} and
- *     {@code Node.close} do this
- */
-@Deprecated
+/** Closes clients so that they leave nothing in the cluster: no lock, no reserved token and no session. */
 public final class ClientShutdown {
     private static final Duration SERVICES = Duration.ofSeconds(1);
     private static final Duration SESSIONS = Duration.ofSeconds(2);

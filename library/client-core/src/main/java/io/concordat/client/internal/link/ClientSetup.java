@@ -1,4 +1,4 @@
-package io.concordat.client;
+package io.concordat.client.internal.link;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;

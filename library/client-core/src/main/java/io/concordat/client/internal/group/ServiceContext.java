@@ -1,7 +1,8 @@
-package io.concordat.client;
+package io.concordat.client.internal.group;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.ClientException;
 import io.concordat.client.internal.ObservedCalls;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.session.ObservedSession;
@@ -14,13 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/**
- * What the client of a service, such as locks, needs of a {@link ClientCore}. Thread-safe; nothing here blocks.
- *
- * @deprecated unsupported: it is exported only for the other modules of Concordat. Build a service on {@link
- *     io.concordat.api.Group} or {@link ObservedSession}
- */
-@Deprecated
+/** What the client of a service, such as locks, needs of a {@link ClientCore}. Thread-safe; nothing here blocks. */
 public final class ServiceContext {
     private final ClientCore client;
 
@@ -71,8 +66,7 @@ public final class ServiceContext {
      */
     public ObservedSession startSession(Duration timeToLive, SessionListener listener) {
         return new ObservedSession(
-                client.sessions.start(timeToLive, listener.receiver(), SessionCore.Use.ON_DEMAND),
-                client.context);
+                client.sessions.start(timeToLive, listener.receiver(), SessionCore.Use.ON_DEMAND), client.context);
     }
 
     /** Fails with {@link ClientException} if {@code session} is not open within {@code timeout}. */

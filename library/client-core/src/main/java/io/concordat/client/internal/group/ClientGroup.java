@@ -1,11 +1,13 @@
-package io.concordat.client;
+package io.concordat.client.internal.group;
 
 import io.concordat.api.CallObserver;
 import io.concordat.api.Changes;
+import io.concordat.api.Condition;
 import io.concordat.api.Group;
 import io.concordat.api.Outcome;
 import io.concordat.api.Subscription;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.MemberStatus;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.ObservedCalls;
@@ -13,7 +15,10 @@ import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.feed.RemoteFeed;
 import io.concordat.client.internal.session.Sequence;
 import io.concordat.client.internal.session.SharedSession;
+import io.concordat.runtime.internal.StatusConditions;
+import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -128,6 +133,38 @@ public final class ClientGroup implements Group {
     /** From now on, {@code observer} gets the calls of all views of this group, and of the services on its client. */
     public void observeCalls(CallObserver observer) {
         client.context.observed = new ObservedCalls(name, Objects.requireNonNull(observer, "observer"));
+    }
+
+    /** Asks all voters. The future completes normally, also if none answers in time. */
+    public CompletableFuture<List<MemberStatus>> statuses(Duration limit) {
+        // This index is never reached, so the node does not hash its state.
+        return Futures.results(client.nodes().stream()
+                .map(node -> client.status(node, Long.MAX_VALUE, Duration.ZERO, limit)
+                        .handle((reply, failure) -> failure == null
+                                ? status(node, reply, "")
+                                : status(
+                                        node,
+                                        StatusReply.getDefaultInstance(),
+                                        String.valueOf(Futures.cause(failure).getMessage()))))
+                .toList());
+    }
+
+    private MemberStatus status(int node, StatusReply reply, String error) {
+        return new MemberStatus(
+                node,
+                name,
+                error,
+                reply.getLeader() != 0 && !reply.getRole().equals("recovery") && reply.getConditionsCount() == 0,
+                StatusConditions.of(reply).entrySet().stream()
+                        .map(each -> new Condition(name, each.getKey(), each.getValue()))
+                        .toList(),
+                reply.getRole(),
+                reply.getEpoch(),
+                reply.getTerm(),
+                reply.getLeader(),
+                reply.getCommitIndex(),
+                reply.getAppliedIndex(),
+                reply.getSnapshotIndex());
     }
 
     /** The client, for services that need sessions of their own. */

@@ -1,4 +1,4 @@
-package io.concordat.client;
+package io.concordat.client.internal.group;
 
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
@@ -6,6 +6,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.client.ClientException;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.ClientContext;
