@@ -539,7 +539,7 @@ final class Leader implements RoleState {
         }
     }
 
-    /** The reply commits nothing at a follower that gets the entries after it, or whose release is before 0.7. */
+    /** The reply commits nothing at a follower that gets the entries after it. */
     private void announceCommitForReads(int node, FollowerProgress progress) {
         if (progress.readsAwaitCommit()) {
             sendHeartbeat(node, progress);

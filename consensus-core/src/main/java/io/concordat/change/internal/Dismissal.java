@@ -9,8 +9,7 @@ import io.concordat.bytes.MalformedException;
  * An administrator's request to one PBFT member: complain about the primary of this view. Views begin at 0 in each
  * epoch, so both numbers together name one primary, and a late or repeated request cannot depose another one.
  *
- * <p>It is the payload of a request to transfer the leadership. Members of release 0.4 refuse that request under PBFT,
- * whereas an unknown operation would close the connection.
+ * <p>It is the payload of a request to transfer the leadership.
  */
 public record Dismissal(long epoch, long view) {
     public static final int OPERATION = 1;

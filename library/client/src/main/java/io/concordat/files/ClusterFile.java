@@ -214,7 +214,7 @@ public record ClusterFile(
         });
         out.append("\n# Keys that differ from their defaults; `concordat config docs` lists all.\n[settings]\n");
         settings.values().forEach((k, v) -> {
-            // No client needs the floor, and those of release 0.3 refuse a key that they do not know.
+            // No client needs the floor.
             if (!k.equals(RestoreFloor.KEY)) {
                 out.append(k).append(" = ").append(TomlFile.quoted(v)).append('\n');
             }
@@ -297,7 +297,7 @@ public record ClusterFile(
                 .toList();
     }
 
-    /** The same cluster in another epoch, without its learners. Clients of earlier releases can read it. */
+    /** The same cluster in another epoch, without its learners. */
     public ClusterFile at(Configuration configuration) {
         TreeMap<String, String> differing =
                 new TreeMap<>(configuration.settings().values());

@@ -65,7 +65,7 @@ public sealed interface SnapshotMessage extends Message
 
     /**
      * Asks for a snapshot at {@code index} or later that does not exist yet. It travels as an {@link Ask} for a
-     * manifest whose hash is zero, so release 0.3 answers that it is absent.
+     * manifest whose hash is zero.
      */
     record AskForNew(long index) implements SnapshotMessage {
         @Override

@@ -21,12 +21,12 @@ public final class MemberSeals {
         this.member = member;
     }
 
-    /** Is sent before an upgrade too: release 0.4 ignores it, and the command may be executed after the upgrade. */
+    /** Is sent before an upgrade too, because the command may be executed after the upgrade. */
     public Bytes ofClientKey() {
         return present().ofClientKey();
     }
 
-    /** Empty before the upgrade, because a member of release 0.4 would not understand the token. */
+    /** Empty in a revision whose tokens have no seal. */
     Bytes ofToken(Bytes code) {
         return sealsTokens(member.configuration())
                 ? MemberSeal.OF_TOKEN.make(present().signer(), code)

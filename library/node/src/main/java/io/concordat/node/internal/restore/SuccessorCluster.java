@@ -96,7 +96,7 @@ public final class SuccessorCluster {
             throw ConfigRefused.usage("there is no room for the keys of further clients", "fewer nodes");
         }
         ConfigurationChecks.ofStart(next);
-        // The file has no floor, because clients of release 0.3 refuse a key that they do not know.
+        // The file has no floor, because no client needs it.
         this.first = new ClusterFile(
                         Bytes.wrap(id),
                         "",
