@@ -37,7 +37,7 @@ class MigrationTest {
             sample.stop();
 
             assertThat(partial).doesNotExist();
-            assertThat(Files.readString(data.resolve("IDENTITY"))).startsWith("concordat-data 3\n");
+            assertThat(Files.readString(data.resolve("IDENTITY"))).startsWith("concordat-data 5\n");
             assertThat(OfflineVerify.verify(data, Limits.DEFAULTS).mismatches()).isEmpty();
         }
     }

@@ -44,7 +44,7 @@ class StoredDataChangesTest {
         try (Sample sample = new Sample(name, directory)) {
             sample.startAlone();
             sample.stop();
-            assertThat(directory.resolve("member.key")).content().startsWith("concordat-member 1\n");
+            assertThat(directory.resolve("member.key")).content().startsWith("concordat-member 2\n");
 
             StoredDataTest.assertCounters(sample.startWithOwnGroups(
                     Concordat.node(directory).raft("a=127.0.0.1:" + port).openPorts()));
