@@ -74,6 +74,8 @@ module io.concordat.core {
             io.concordat.simulation;
     exports io.concordat.protocol.internal to
             io.concordat.engine,
+            io.concordat.pbft,
+            io.concordat.raft,
             io.concordat.simulation;
     exports io.concordat.runtime.internal to
             io.concordat.client,
@@ -100,6 +102,18 @@ module io.concordat.core {
             io.concordat.client,
             io.concordat.engine,
             io.concordat.net,
+            io.concordat.node,
+            io.concordat.simulation;
+    exports io.concordat.bytes.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.etcd,
+            io.concordat.net,
+            io.concordat.raft,
+            io.concordat.simulation;
+    exports io.concordat.transport.internal to
+            io.concordat.client,
+            io.concordat.engine,
             io.concordat.node,
             io.concordat.simulation;
 

@@ -8,7 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.node.TestCluster;
 import io.concordat.raft.RaftFactory;
-import io.concordat.services.ServiceCatalog.LimiterProvider;
+import io.concordat.services.internal.catalog.ServiceCatalog.LimiterProvider;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest;
 import io.concordat.services.limiter.RateLimit;

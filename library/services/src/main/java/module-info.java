@@ -13,11 +13,16 @@ module io.concordat.services {
     exports io.concordat.services.limiter.internal to
             io.concordat.etcd,
             io.concordat.simulation;
+    exports io.concordat.services.internal.catalog to
+            io.concordat.etcd,
+            io.concordat.node,
+            io.concordat.simulation,
+            io.concordat.spring;
 
     uses io.concordat.api.ServiceProvider;
 
     provides io.concordat.api.ServiceProvider with
-            io.concordat.services.ServiceCatalog.CounterProvider,
-            io.concordat.services.ServiceCatalog.LockProvider,
-            io.concordat.services.ServiceCatalog.LimiterProvider;
+            io.concordat.services.internal.catalog.ServiceCatalog.CounterProvider,
+            io.concordat.services.internal.catalog.ServiceCatalog.LockProvider,
+            io.concordat.services.internal.catalog.ServiceCatalog.LimiterProvider;
 }

@@ -50,7 +50,7 @@ import io.concordat.files.EditDistance;
 import io.concordat.files.Unfinished;
 import io.concordat.node.internal.json.Json;
 import io.concordat.runtime.internal.NameCache;
-import io.concordat.services.ServiceCatalog;
+import io.concordat.services.internal.catalog.ServiceCatalog;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;

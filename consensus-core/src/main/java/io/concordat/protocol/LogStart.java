@@ -9,7 +9,7 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.runtime.internal.LargeStates;
 import java.util.ArrayDeque;
 

@@ -4,7 +4,7 @@ import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Hash;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Message.Relevance;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 
 /**
- * Clock, random numbers and threads of a node. {@link ThreadRuntime} is used in production; the simulator runs
+ * Clock, random numbers and threads of a node. Production uses real threads; the simulator runs
  * everything in one thread of virtual time.
  */
 public interface HostRuntime extends AutoCloseable {

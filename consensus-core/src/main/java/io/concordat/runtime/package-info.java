@@ -1,6 +1,6 @@
 /**
  * Clocks, random numbers and threads. Start with {@link io.concordat.runtime.HostRuntime}: all other code gets them
- * from there, so the simulator can replace them. {@link io.concordat.runtime.ThreadRuntime} is used in production.
+ * from there, so the simulator can replace them.
  */
 @NullMarked
 package io.concordat.runtime;

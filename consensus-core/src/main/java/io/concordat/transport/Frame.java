@@ -41,7 +41,7 @@ public record Frame(Kind kind, int group, Bytes header, List<Bytes> payload) {
         HELLO(1),
         /** The connection is refused; the header contains an error code and a message. */
         REJECT(2),
-        /** An {@link io.concordat.crypto.Envelope} between replicas. */
+        /** An {@code Envelope} between replicas. */
         PEER(3),
         /** A client's encoded bundle, as payload. */
         BUNDLE(4),
@@ -56,7 +56,7 @@ public record Frame(Kind kind, int group, Bytes header, List<Bytes> payload) {
         /** An administrator's request; accepted only from an enrolled administrator's key. */
         ADMIN(11),
         ADMIN_REPLY(12),
-        /** A client requests a receipt for its own command, or the stored evidence: see {@link ProofFrames}. */
+        /** A client requests a receipt for its own command, or the stored evidence: see {@code ProofFrames}. */
         PROOF(13),
         PROOF_REPLY(14);
 

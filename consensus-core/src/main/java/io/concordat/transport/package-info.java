@@ -1,8 +1,7 @@
 /**
  * Frames, and how they get from one process to another. Start with {@link io.concordat.transport.Transport}, the node's
  * side, and {@link io.concordat.transport.Transport.ClientDialer}, the client's side. {@link
- * io.concordat.transport.Frame} has the wire format. The module {@code net} implements both over sockets, {@link
- * io.concordat.transport.InProcessNetwork} within one process.
+ * io.concordat.transport.Frame} has the wire format. The module {@code net} implements both over sockets.
  */
 @NullMarked
 package io.concordat.transport;

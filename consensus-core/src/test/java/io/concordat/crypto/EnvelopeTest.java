@@ -16,6 +16,7 @@ import io.concordat.protocol.Message;
 import io.concordat.protocol.Message.Relevance;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.transport.Frame;
+import io.concordat.transport.internal.Envelope;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

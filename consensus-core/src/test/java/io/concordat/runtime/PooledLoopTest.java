@@ -3,6 +3,7 @@ package io.concordat.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.ThreadRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -20,7 +20,7 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.RecordOp;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -13,7 +13,7 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.PeerAccounts;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.StepOutput;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;

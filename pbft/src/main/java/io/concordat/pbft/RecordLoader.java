@@ -14,7 +14,7 @@ import io.concordat.pbft.PbftMessage.ViewChange;
 import io.concordat.pbft.SlotWindow.Slot;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /** Restores a replica from its records after a restart. */

@@ -8,7 +8,7 @@ import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Complaints;
 import io.concordat.pbft.PbftMessage.Complaints.Complaint;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

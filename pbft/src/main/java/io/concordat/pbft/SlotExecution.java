@@ -14,7 +14,7 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -10,7 +10,7 @@ import io.concordat.pbft.PbftMessage.Offer;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.runtime.internal.PeerAccount;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.concordat.pbft;
 import io.concordat.batch.Batch;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.protocol.ClusterTime;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

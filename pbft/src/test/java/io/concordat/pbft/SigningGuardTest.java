@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import org.junit.jupiter.api.Test;
 
 /** Two different statements are never signed for one phase, view and slot. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.pbft.SlotWindow.Slot;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import org.junit.jupiter.api.Test;
 
 /** A window of slots that moves: what it leaves behind is gone, what it comes to is new. */

@@ -11,7 +11,7 @@ import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.protocol.ClusterTime;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

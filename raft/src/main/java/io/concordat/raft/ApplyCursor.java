@@ -3,7 +3,7 @@ package io.concordat.raft;
 import io.concordat.batch.LogEntry;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.StepOutput;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayDeque;
 import java.util.List;
 

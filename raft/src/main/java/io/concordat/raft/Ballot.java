@@ -2,7 +2,7 @@ package io.concordat.raft;
 
 import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.StepOutput;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 
 /** The current term and the vote in it, changed together and written together. */
 final class Ballot {

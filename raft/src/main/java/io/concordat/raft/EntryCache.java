@@ -1,7 +1,7 @@
 package io.concordat.raft;
 
 import io.concordat.batch.LogEntry;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

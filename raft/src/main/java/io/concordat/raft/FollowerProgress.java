@@ -5,7 +5,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.raft.RaftMessage.Position;
 import io.concordat.raft.RaftMessage.Verdict;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.runtime.internal.Overlap;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.StepOutput;
 import io.concordat.raft.RaftMessage.AppendEntries;
 import io.concordat.raft.RaftMessage.Position;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

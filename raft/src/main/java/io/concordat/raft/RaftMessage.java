@@ -11,7 +11,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.SnapshotMark;

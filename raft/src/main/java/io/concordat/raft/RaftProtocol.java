@@ -11,8 +11,8 @@ import io.concordat.protocol.Protocol;
 import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.SnapshotMark;
-import io.concordat.protocol.SnapshotRequests;
 import io.concordat.protocol.StepOutput;
+import io.concordat.protocol.internal.SnapshotRequests;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * Raft with pre-vote, check-quorum and ReadIndex (thesis §9.6, §6.2, §6.4). Each step takes one event, lets the current
  * role act, and returns one write and the other effects. Confined to its replica's loop.
  */
-public final class RaftProtocol implements Protocol {
+final class RaftProtocol implements Protocol {
     private final StepOutput out;
     private final RaftCore core;
     private final Roles roles;

@@ -7,7 +7,7 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.protocol.StepOutput;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.runtime.internal.LargeStates;
 import java.util.ArrayList;
 import java.util.List;

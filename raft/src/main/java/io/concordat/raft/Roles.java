@@ -1,6 +1,6 @@
 package io.concordat.raft;
 
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 
 /**
  * Holds the present role and makes every change of role. The roles do not know each other: each returns a {@link

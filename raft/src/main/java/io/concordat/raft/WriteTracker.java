@@ -1,6 +1,6 @@
 package io.concordat.raft;
 
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayDeque;
 
 /**

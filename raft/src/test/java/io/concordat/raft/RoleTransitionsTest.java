@@ -15,7 +15,7 @@ import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.StepOutput;
 import io.concordat.protocol.internal.GroupAccounts;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

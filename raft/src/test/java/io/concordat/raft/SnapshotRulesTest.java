@@ -13,7 +13,7 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.raft.RaftMessage.AppendReply;
 import io.concordat.raft.RaftMessage.InstallSnapshot;
 import io.concordat.raft.RaftMessage.Verdict;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package io.concordat.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import org.junit.jupiter.api.Test;
 
 /** Durable means: the last writer is done. */

@@ -14,7 +14,7 @@ import io.concordat.config.Limits;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.internal.Protocols;
-import io.concordat.services.ServiceCatalog;
+import io.concordat.services.internal.catalog.ServiceCatalog;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

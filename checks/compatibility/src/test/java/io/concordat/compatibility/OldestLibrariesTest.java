@@ -8,7 +8,7 @@ import io.concordat.api.Codec;
 import io.concordat.api.Node;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.records.RecordCodec;

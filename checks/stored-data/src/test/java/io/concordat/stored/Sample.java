@@ -16,7 +16,7 @@ import io.concordat.node.RocksDbStore;
 import io.concordat.node.RocksDbStores;
 import io.concordat.node.internal.launch.RunningNode;
 import io.concordat.node.internal.process.PortAllocator;
-import io.concordat.services.ServiceCatalog;
+import io.concordat.services.internal.catalog.ServiceCatalog;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -26,7 +26,7 @@ import io.concordat.engine.internal.state.TreeState;
 import io.concordat.files.BackupFile;
 import io.concordat.files.ConfigKeys;
 import io.concordat.node.internal.restore.BackupSnapshots;
-import io.concordat.services.ServiceCatalog;
+import io.concordat.services.internal.catalog.ServiceCatalog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.concordat.cli.inspect;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.services.limiter.state.BucketRules;
 import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;

@@ -4,7 +4,7 @@ import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.change.GroupDefinition;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;
 import io.concordat.etcd.internal.wire.Store.StoreReply;

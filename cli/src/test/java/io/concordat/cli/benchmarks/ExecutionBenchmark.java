@@ -9,7 +9,7 @@ import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
 import io.concordat.engine.internal.legacy.OldEpochRules;
-import io.concordat.services.ServiceCatalog.CounterProvider;
+import io.concordat.services.internal.catalog.ServiceCatalog.CounterProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

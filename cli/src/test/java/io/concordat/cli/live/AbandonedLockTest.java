@@ -10,7 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.concordat.Concordat;
 import io.concordat.api.Node;
 import io.concordat.config.Limits;
-import io.concordat.services.ServiceCatalog;
+import io.concordat.services.internal.catalog.ServiceCatalog;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockOptions;

@@ -32,7 +32,7 @@ public final class CommandLimits {
     private static final int AROUND_AN_ENTRY = 64 << 10;
 
     private static final int AROUND_REPLIES = 16 << 10;
-    /** A reply counts for its connection, its client key and the port; see {@link io.concordat.runtime.Budget}. */
+    /** A reply counts for its connection, its client key and the port; see {@link io.concordat.runtime.internal.Budget}. */
     public static final int TIMES_OUTBOUND = 3;
     /** An incomplete frame counts for its client key and for the port. */
     private static final int TIMES_RECEIVING = 2;

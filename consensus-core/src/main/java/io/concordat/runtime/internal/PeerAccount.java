@@ -1,7 +1,6 @@
 package io.concordat.runtime.internal;
 
 import io.concordat.config.Limits;
-import io.concordat.runtime.Budget;
 import java.util.stream.Stream;
 
 /** The memory that one peer may fill at a node, and the answers that it may ask for, in all groups. Thread-safe. */

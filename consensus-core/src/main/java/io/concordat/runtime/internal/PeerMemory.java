@@ -1,7 +1,5 @@
 package io.concordat.runtime.internal;
 
-import io.concordat.runtime.Budget;
-
 /**
  * Memory that one peer may fill for one purpose, in all groups of a node together. The groups divide it as the parts of
  * a {@link Budget} do, so one group gets half at most. Several blocked groups can still use it up. Therefore each group

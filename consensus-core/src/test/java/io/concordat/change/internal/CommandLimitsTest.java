@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
-import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.Budget;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

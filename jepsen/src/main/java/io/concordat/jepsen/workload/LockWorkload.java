@@ -7,7 +7,7 @@ import io.concordat.jepsen.model.internal.LockModels.ReadWriteLock;
 import io.concordat.jepsen.model.internal.LockModels.Semaphore;
 import io.concordat.jepsen.workload.ClusterWorkload.WorkloadClient;
 import io.concordat.remote.internal.connection.ClusterConnection;
-import io.concordat.services.ServiceCatalog.LockProvider;
+import io.concordat.services.internal.catalog.ServiceCatalog.LockProvider;
 import io.concordat.services.lock.FencedResource;
 import io.concordat.services.lock.FencedResource.StaleFenceException;
 import io.concordat.services.lock.HeldLock;

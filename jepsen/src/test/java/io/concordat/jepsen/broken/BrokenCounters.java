@@ -8,7 +8,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.state.MerkleState;
-import io.concordat.services.ServiceCatalog.CounterProvider;
+import io.concordat.services.internal.catalog.ServiceCatalog.CounterProvider;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

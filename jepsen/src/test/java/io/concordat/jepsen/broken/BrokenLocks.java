@@ -6,7 +6,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
-import io.concordat.services.ServiceCatalog.LockProvider;
+import io.concordat.services.internal.catalog.ServiceCatalog.LockProvider;
 import io.concordat.services.lock.LockMessages;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockLimits;

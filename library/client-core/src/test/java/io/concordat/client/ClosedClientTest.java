@@ -8,7 +8,7 @@ import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
-import io.concordat.runtime.ThreadRuntime;
+import io.concordat.runtime.internal.ThreadRuntime;
 import io.concordat.transport.Transport.ClientDialer;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.change.internal.Release;
 import io.concordat.config.Limits;
 import io.concordat.transport.Frame;

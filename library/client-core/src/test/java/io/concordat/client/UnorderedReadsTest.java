@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.client.FakeNodes.Arrived;
 import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.config.Limits;

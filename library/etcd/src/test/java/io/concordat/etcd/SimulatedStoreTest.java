@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.EtcdStore;
 import io.concordat.etcd.internal.state.Requests;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.error.StartRefused;
 import io.concordat.etcd.RawClient.Exchange;
 import io.concordat.etcd.internal.state.EtcdError;

@@ -12,7 +12,7 @@ import io.concordat.api.Node;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
-import io.concordat.services.ServiceCatalog;
+import io.concordat.services.internal.catalog.ServiceCatalog;
 import io.concordat.services.lock.CountingSemaphore;
 import io.concordat.services.lock.FencedResource;
 import io.concordat.services.lock.FencedResource.StaleFenceException;

@@ -1,6 +1,6 @@
 /**
- * Several services in one group. {@code ServiceCatalog} finds them by name, {@code Services} runs them as one state
- * machine, and a client reaches its service through a {@code ServiceLink}.
+ * Several services in one group. {@code Services} runs them as one state machine, and a client reaches its service
+ * through a {@code ServiceLink}.
  */
 @NullMarked
 package io.concordat.services;

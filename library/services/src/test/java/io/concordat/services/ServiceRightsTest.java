@@ -8,6 +8,7 @@ import io.concordat.services.counter.CounterMessages;
 import io.concordat.services.counter.CounterMessages.CounterCommand;
 import io.concordat.services.counter.CounterMessages.CounterList;
 import io.concordat.services.internal.ExpiringAdd;
+import io.concordat.services.internal.catalog.ServiceCatalog;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest;
 import io.concordat.services.limiter.internal.Hits;
 import io.concordat.services.limiter.internal.Lease;

@@ -17,6 +17,7 @@ import io.concordat.simulation.internal.cpu.CpuFault;
 import io.concordat.simulation.internal.faults.HandoverCrashes;
 import io.concordat.simulation.internal.machines.OnSimulatedDisk;
 import io.concordat.simulation.internal.plan.ChangeKind;
+import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.plan.FaultSelection;
 import io.concordat.simulation.internal.plan.GreyFault;
 import io.concordat.simulation.internal.plan.HandoverStep;

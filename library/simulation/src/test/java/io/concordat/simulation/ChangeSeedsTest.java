@@ -6,6 +6,7 @@ import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.internal.cpu.CpuFault;
+import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.plan.GreyFault;
 import java.time.Duration;
 import java.util.stream.Stream;

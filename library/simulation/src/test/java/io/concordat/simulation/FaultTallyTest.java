@@ -3,6 +3,7 @@ package io.concordat.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.simulation.SimulationReport.FaultTally;
+import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.world.FaultCounts;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -7,6 +7,7 @@ import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
 import io.concordat.simulation.internal.plan.ChangeKind;
+import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import java.util.EnumSet;
 import org.junit.jupiter.api.Tag;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.StateMachine;
 import io.concordat.change.internal.Rotation;
 import io.concordat.config.Limits;
-import io.concordat.services.ServiceCatalog;
+import io.concordat.services.internal.catalog.ServiceCatalog;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockOptions;

@@ -9,7 +9,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientSession;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.Limits;
-import io.concordat.services.ServiceCatalog;
+import io.concordat.services.internal.catalog.ServiceCatalog;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockOptions;

@@ -10,7 +10,7 @@ import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.client.internal.session.SessionListener;
 import io.concordat.config.Limits;
-import io.concordat.services.ServiceCatalog;
+import io.concordat.services.internal.catalog.ServiceCatalog;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockOptions;

@@ -3,6 +3,7 @@ package io.concordat.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.raft.RaftFactory;
+import io.concordat.simulation.internal.plan.FaultKind;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

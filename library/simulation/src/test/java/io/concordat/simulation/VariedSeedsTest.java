@@ -13,6 +13,7 @@ import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
 import io.concordat.simulation.internal.machines.RegisterMachine;
 import io.concordat.simulation.internal.plan.ChangeKind;
+import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.plan.SeededMix;
 import io.concordat.simulation.internal.plan.SeededSettings;
 import io.concordat.simulation.internal.plan.SimulationPlan;

@@ -2,8 +2,8 @@ package io.concordat.acceptance.speed;
 
 import io.concordat.config.Limits;
 import io.concordat.node.TestCluster;
-import io.concordat.services.ServiceCatalog;
 import io.concordat.services.counter.CounterClient;
+import io.concordat.services.internal.catalog.ServiceCatalog;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -9,7 +9,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.runtime.internal.Logs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

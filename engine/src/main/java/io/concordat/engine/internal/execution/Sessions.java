@@ -10,7 +10,7 @@ import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
 import io.concordat.engine.internal.execution.Session.KeyUse;
 import io.concordat.engine.internal.execution.Session.StateKeys;
 import io.concordat.engine.internal.legacy.formats.FirstRevisionEntries;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

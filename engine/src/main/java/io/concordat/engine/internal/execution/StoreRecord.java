@@ -8,7 +8,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /**

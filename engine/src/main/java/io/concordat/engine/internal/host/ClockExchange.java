@@ -6,7 +6,6 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
 import io.concordat.config.internal.FaultModel;
-import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.group.GroupHost;
@@ -21,6 +20,7 @@ import io.concordat.protocol.Message;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.transport.Frame;
+import io.concordat.transport.internal.Envelope;
 
 /**
  * Feeds the {@link ClusterClock}: asks each peer for its clock when it connects, and then once a second. It does so in

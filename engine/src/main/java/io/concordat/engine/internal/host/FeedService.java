@@ -3,7 +3,7 @@ package io.concordat.engine.internal.host;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.RemovedGroup;

@@ -11,7 +11,7 @@ import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.LogTail;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.transport.Transport.PeerHello.SignedStart;
 import java.util.ArrayList;
 import java.util.List;

@@ -20,7 +20,7 @@ import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
 import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.ErrorCode;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

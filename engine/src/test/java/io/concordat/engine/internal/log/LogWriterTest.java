@@ -12,7 +12,7 @@ import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

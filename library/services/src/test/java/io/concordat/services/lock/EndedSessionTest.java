@@ -7,7 +7,7 @@ import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
-import io.concordat.runtime.ThreadRuntime;
+import io.concordat.runtime.internal.ThreadRuntime;
 import io.concordat.services.lock.LockMessages.LockEvent;
 import io.concordat.services.lock.LockMessages.LockOwner;
 import io.concordat.transport.Transport.ClientDialer;

@@ -2,7 +2,7 @@ package io.concordat.net.internal.peer;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.net.wire.HelloWire;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;

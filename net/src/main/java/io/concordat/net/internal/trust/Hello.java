@@ -3,7 +3,7 @@ package io.concordat.net.internal.trust;
 import com.google.protobuf.ByteString;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.NettyTransport;
 import io.concordat.net.wire.HelloWire;

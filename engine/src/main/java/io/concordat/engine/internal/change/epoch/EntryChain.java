@@ -12,7 +12,7 @@ import io.concordat.change.internal.Handover;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.state.snapshot.ScratchQueue;
 import io.concordat.protocol.LogWrite.LogTail;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

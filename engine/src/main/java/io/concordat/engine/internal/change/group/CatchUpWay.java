@@ -6,7 +6,7 @@ import io.concordat.engine.internal.change.epoch.EpochMessage;
 import io.concordat.engine.internal.change.epoch.TailFetch;
 import io.concordat.engine.internal.state.snapshot.SnapshotMessage;
 import io.concordat.protocol.Message;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

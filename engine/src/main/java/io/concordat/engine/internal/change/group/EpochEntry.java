@@ -25,7 +25,7 @@ import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.ProtocolStart.TermRun;
 import io.concordat.protocol.SnapshotMark;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;

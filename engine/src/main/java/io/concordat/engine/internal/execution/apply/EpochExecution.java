@@ -12,7 +12,7 @@ import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.health.ConfirmedStates;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.engine.internal.state.snapshot.SnapshotStore;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.List;
 
 /**

@@ -18,7 +18,7 @@ import io.concordat.engine.internal.order.intake.OrderedQuery;
 import io.concordat.engine.internal.order.intake.PendingReads.Read;
 import io.concordat.engine.internal.order.intake.QueryCaller;
 import io.concordat.error.ErrorCode;
-import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.Budget;
 import io.concordat.runtime.internal.MachineWrapper;
 import java.util.ArrayList;
 import java.util.HashMap;

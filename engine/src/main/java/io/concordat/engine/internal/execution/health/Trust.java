@@ -7,7 +7,7 @@ import static io.concordat.engine.internal.execution.health.Trust.Replay.PENDING
 import static io.concordat.engine.internal.execution.health.Trust.Replay.REWRITTEN;
 import static io.concordat.engine.internal.execution.health.Trust.Replay.RUNNING;
 
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.EnumSet;
 import java.util.Set;
 

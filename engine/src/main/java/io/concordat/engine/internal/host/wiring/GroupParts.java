@@ -14,8 +14,8 @@ import io.concordat.engine.internal.order.leading.LeaderMoves;
 import io.concordat.engine.internal.order.leading.Tenures;
 import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.engine.internal.order.peers.PeerOutput;
-import io.concordat.runtime.Budget;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Budget;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

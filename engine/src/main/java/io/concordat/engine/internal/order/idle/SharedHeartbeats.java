@@ -2,13 +2,13 @@ package io.concordat.engine.internal.order.idle;
 
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.MalformedException;
-import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.order.peers.PeerIncarnations;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
+import io.concordat.transport.internal.Envelope;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;

@@ -5,7 +5,7 @@ import io.concordat.engine.internal.order.peers.PeerIncarnations;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.TurnRule;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import io.concordat.protocol.LogWrite;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

@@ -4,7 +4,7 @@ import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.MpscQueue;
+import io.concordat.runtime.internal.MpscQueue;
 import io.concordat.runtime.internal.WakeUp;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.concurrent.atomic.AtomicBoolean;

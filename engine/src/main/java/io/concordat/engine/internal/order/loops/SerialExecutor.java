@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.order.loops;
 
-import io.concordat.runtime.MpscQueue;
+import io.concordat.runtime.internal.MpscQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.concordat.engine.internal.order.peers;
 
-import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.internal.order.loops.SerialExecutor;
 import io.concordat.protocol.Message;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
 import io.concordat.transport.Transport.Lane;
+import io.concordat.transport.internal.Envelope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.order.peers;
 
-import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Signer;
 import io.concordat.protocol.Message;
 import io.concordat.transport.Frame;
+import io.concordat.transport.internal.Envelope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

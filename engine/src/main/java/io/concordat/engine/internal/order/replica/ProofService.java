@@ -16,11 +16,11 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.Receipt;
-import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.Budget;
 import io.concordat.transport.Frame;
-import io.concordat.transport.ProofFrames;
-import io.concordat.transport.ProofFrames.Question;
 import io.concordat.transport.Transport.ClientConnection;
+import io.concordat.transport.internal.ProofFrames;
+import io.concordat.transport.internal.ProofFrames.Question;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

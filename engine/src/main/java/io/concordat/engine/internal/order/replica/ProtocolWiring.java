@@ -2,7 +2,6 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.change.internal.Rotation;
 import io.concordat.config.Settings;
-import io.concordat.crypto.Envelope;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.Learner;
 import io.concordat.engine.internal.change.start.ReplicaEpoch;
@@ -18,6 +17,7 @@ import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.protocol.SnapshotMark;
+import io.concordat.transport.internal.Envelope;
 import java.util.List;
 
 /** Tells the protocol of a replica where it starts, and with which keys its messages are checked. */

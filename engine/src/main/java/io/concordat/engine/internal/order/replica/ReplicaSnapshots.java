@@ -26,7 +26,7 @@ import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.runtime.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.concordat.engine.internal.order.intake.Backpressure;
 import io.concordat.engine.internal.order.intake.ClientFrames;
 import io.concordat.engine.internal.order.peers.NodeCrypto;
 import io.concordat.protocol.Protocol;
-import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.Budget;
 import io.concordat.runtime.internal.ControlCharacters;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;

@@ -17,7 +17,7 @@ import io.concordat.error.internal.Advice;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.io.InputStream;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.engine.internal.execution.health.Trust.Agreement;
 import io.concordat.engine.internal.execution.health.Trust.Replay;
 import io.concordat.engine.internal.execution.health.Trust.Use;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

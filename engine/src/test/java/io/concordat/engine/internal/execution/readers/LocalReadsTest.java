@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
-import io.concordat.runtime.ThreadRuntime;
+import io.concordat.runtime.internal.ThreadRuntime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
-import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
@@ -12,6 +11,7 @@ import io.concordat.protocol.Message;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
 import io.concordat.transport.Transport.Lane;
+import io.concordat.transport.internal.Envelope;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.host.HostedGroups;
 import io.concordat.transport.Frame;
-import io.concordat.transport.ProofFrames;
+import io.concordat.transport.internal.ProofFrames;
 import io.concordat.transport.wire.ClientWire.StatusRequest;
 import java.time.Duration;
 import java.util.ArrayList;

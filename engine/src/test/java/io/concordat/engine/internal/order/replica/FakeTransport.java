@@ -1,13 +1,13 @@
 package io.concordat.engine.internal.order.replica;
 
 import io.concordat.bytes.MalformedException;
-import io.concordat.crypto.Envelope;
 import io.concordat.engine.internal.order.clocks.ClockMessage;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
 import io.concordat.transport.Transport.ClientReceiver;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerReceiver;
+import io.concordat.transport.internal.Envelope;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

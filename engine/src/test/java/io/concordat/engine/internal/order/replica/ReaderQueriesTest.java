@@ -12,7 +12,7 @@ import io.concordat.engine.internal.execution.FaultyKeyedStore;
 import io.concordat.engine.internal.execution.health.Outvoted;
 import io.concordat.engine.internal.order.intake.LateReads;
 import io.concordat.engine.internal.state.store.StoreState;
-import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.Budget;
 import io.concordat.runtime.internal.Logs;
 import java.io.IOException;
 import java.io.UncheckedIOException;

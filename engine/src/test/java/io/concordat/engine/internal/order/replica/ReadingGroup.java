@@ -37,7 +37,7 @@ import io.concordat.engine.internal.order.intake.Routes;
 import io.concordat.engine.internal.order.intake.SessionKey;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.error.StartRefused;
-import io.concordat.runtime.Budget;
+import io.concordat.runtime.internal.Budget;
 import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.runtime.internal.ReadAhead;
 import io.concordat.transport.Frame;

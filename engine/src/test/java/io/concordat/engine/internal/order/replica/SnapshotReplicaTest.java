@@ -20,7 +20,7 @@ import io.concordat.engine.internal.log.disk.InMemoryFolder;
 import io.concordat.error.StartRefused;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.SnapshotMark;
-import io.concordat.transport.InProcessNetwork;
+import io.concordat.transport.internal.InProcessNetwork;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.order.replica;
 
 import io.concordat.runtime.HostRuntime;
-import io.concordat.runtime.ThreadRuntime;
+import io.concordat.runtime.internal.ThreadRuntime;
 
 /** Real threads, whose idleness is awaited. */
 final class ThreadStage implements ContractNode.Stage {

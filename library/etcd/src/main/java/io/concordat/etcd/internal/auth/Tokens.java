@@ -2,7 +2,7 @@ package io.concordat.etcd.internal.auth;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.state.Accounts;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.wire.StoredAccounts.StoredUser;

@@ -1,6 +1,6 @@
 package io.concordat.etcd.internal.calls;
 
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.answer.Answer;
 import io.concordat.etcd.internal.answer.Cursor;
 import io.concordat.etcd.internal.state.EtcdError;

@@ -8,7 +8,7 @@ import io.concordat.api.Outcome;
 import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.exchange.RefusalLog;
 import io.concordat.etcd.internal.state.Accounts;
 import io.concordat.etcd.internal.state.EtcdError;

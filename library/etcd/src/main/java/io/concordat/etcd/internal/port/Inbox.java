@@ -8,7 +8,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.state.Requests;

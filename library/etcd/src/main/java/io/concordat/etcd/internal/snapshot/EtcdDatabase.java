@@ -3,7 +3,7 @@ package io.concordat.etcd.internal.snapshot;
 import com.google.protobuf.ByteString;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.state.StoreBuilder;
 import io.concordat.etcd.internal.wire.Kv.KeyValue;
 import io.concordat.etcd.internal.wire.Saved.SavedLease;

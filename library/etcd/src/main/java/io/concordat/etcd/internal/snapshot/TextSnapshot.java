@@ -3,7 +3,7 @@ package io.concordat.etcd.internal.snapshot;
 import com.google.protobuf.Message;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.exchange.JsonRequests;
 import io.concordat.etcd.internal.state.StoreBuilder;
 import io.concordat.etcd.internal.wire.Kv.KeyValue;

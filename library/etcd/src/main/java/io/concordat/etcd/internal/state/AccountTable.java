@@ -6,7 +6,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.wire.Auth.GrantPermissionRequest;
 import io.concordat.etcd.internal.wire.Auth.Permission;
 import io.concordat.etcd.internal.wire.Auth.RevokePermissionRequest;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.answer.Cursor;
 import io.concordat.etcd.internal.wire.Auth.Permission;
 import io.concordat.etcd.internal.wire.Store.StoreCommand;

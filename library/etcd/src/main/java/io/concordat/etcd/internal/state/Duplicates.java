@@ -1,7 +1,7 @@
 package io.concordat.etcd.internal.state;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
 import io.concordat.etcd.internal.wire.Kv.RequestOp;
 import io.concordat.etcd.internal.wire.Kv.TxnRequest;

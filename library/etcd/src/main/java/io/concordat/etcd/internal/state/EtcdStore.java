@@ -8,7 +8,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
 import io.concordat.etcd.internal.wire.Kv.PutRequest;
 import io.concordat.etcd.internal.wire.Kv.RequestOp;

@@ -2,7 +2,7 @@ package io.concordat.etcd.internal.state;
 
 import com.google.protobuf.ByteString;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import org.jspecify.annotations.Nullable;
 
 /**

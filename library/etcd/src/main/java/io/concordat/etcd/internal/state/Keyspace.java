@@ -2,7 +2,7 @@ package io.concordat.etcd.internal.state;
 
 import io.concordat.api.KeyedState;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.wire.Kv.KeyValue;
 import io.concordat.etcd.internal.wire.Kv.PutRequest;
 import java.util.Objects;

@@ -5,7 +5,7 @@ import com.google.protobuf.Parser;
 import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.change.internal.EpochMembers;
 import io.concordat.etcd.internal.wire.Kv.TxnRequest;
 import io.concordat.etcd.internal.wire.StoredAccounts.Sender;

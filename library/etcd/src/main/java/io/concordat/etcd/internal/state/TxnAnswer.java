@@ -1,6 +1,6 @@
 package io.concordat.etcd.internal.state;
 
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.answer.Answer;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeResponse;

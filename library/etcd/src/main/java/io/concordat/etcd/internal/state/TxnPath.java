@@ -2,7 +2,7 @@ package io.concordat.etcd.internal.state;
 
 import com.google.protobuf.ByteString;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.wire.Kv.Compare;
 import io.concordat.etcd.internal.wire.Kv.DeleteRangeRequest;
 import io.concordat.etcd.internal.wire.Kv.KeyValue;

@@ -3,7 +3,7 @@ package io.concordat.etcd.internal.state;
 import io.concordat.api.KeyedState;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.wire.Store.Part;
 import java.util.ArrayList;
 import java.util.List;

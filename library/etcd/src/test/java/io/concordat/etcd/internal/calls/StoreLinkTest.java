@@ -10,7 +10,7 @@ import io.concordat.api.Node;
 import io.concordat.api.Outcome;
 import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.change.internal.MemberIdentity;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.state.MerkleState;

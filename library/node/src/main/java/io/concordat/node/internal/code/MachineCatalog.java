@@ -19,7 +19,7 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.runtime.internal.Thrown;
-import io.concordat.services.ServiceCatalog;
+import io.concordat.services.internal.catalog.ServiceCatalog;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.node.internal.member.LastingParts;
 import io.concordat.node.internal.member.NodeEpochs;
 import io.concordat.node.internal.member.NodeHeap;
-import io.concordat.transport.InProcessNetwork;
+import io.concordat.transport.internal.InProcessNetwork;
 import java.io.IOException;
 import java.util.function.Supplier;
 

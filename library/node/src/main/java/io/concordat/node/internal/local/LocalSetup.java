@@ -8,7 +8,7 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.memory.internal.Consequences;
 import io.concordat.memory.internal.LimitLog;
 import io.concordat.memory.internal.MemoryPlan;
-import io.concordat.transport.InProcessNetwork;
+import io.concordat.transport.internal.InProcessNetwork;
 import java.util.List;
 
 /**

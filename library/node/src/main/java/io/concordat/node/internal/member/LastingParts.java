@@ -4,7 +4,7 @@ import io.concordat.config.Settings;
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.node.internal.code.MachineCatalog;
 import io.concordat.node.internal.directory.NodeKeys;
-import io.concordat.runtime.ThreadRuntime;
+import io.concordat.runtime.internal.ThreadRuntime;
 import io.concordat.transport.Transport;
 import java.util.SortedMap;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.concordat.node.internal.process;
 
-import io.concordat.runtime.ThreadRuntime;
 import io.concordat.runtime.internal.Logs;
+import io.concordat.runtime.internal.ThreadRuntime;
 import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;

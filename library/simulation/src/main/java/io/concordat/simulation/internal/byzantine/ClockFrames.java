@@ -3,7 +3,6 @@ package io.concordat.simulation.internal.byzantine;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
-import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.crypto.wire.EnvelopeWire.EnvelopeHeader;
@@ -11,6 +10,7 @@ import io.concordat.crypto.wire.EnvelopeWire.SignedHeader;
 import io.concordat.engine.internal.order.clocks.ClockMessage;
 import io.concordat.engine.internal.order.clocks.ClockMessage.ClockAnswer;
 import io.concordat.transport.Frame;
+import io.concordat.transport.internal.Envelope;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and forges the frames in which nodes tell each other their clocks. */

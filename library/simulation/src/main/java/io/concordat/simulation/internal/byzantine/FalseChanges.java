@@ -3,7 +3,7 @@ package io.concordat.simulation.internal.byzantine;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.error.ErrorCode;
 import io.concordat.feed.internal.FeedPage;
 import io.concordat.feed.internal.FeedPiece;

@@ -2,12 +2,12 @@ package io.concordat.simulation.internal.faults;
 
 import io.concordat.change.Roster;
 import io.concordat.runtime.HostRuntime.RandomSource;
-import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.SimulationResult.InjectedFault;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.monitor.ReplicaMonitor;
 import io.concordat.simulation.internal.plan.ChangeKind;
+import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.simulation.internal.world.FaultCounts;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.concordat.simulation.internal.faults;
 
 import io.concordat.runtime.HostRuntime.RandomSource;
-import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.plan.HandoverStep;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.concordat.simulation.internal.faults;
 
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.disk.SimulatedDisk;
+import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.plan.HandoverStep;
 import io.concordat.simulation.internal.time.Incarnation;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.concordat.simulation.internal.faults;
 
 import io.concordat.runtime.HostRuntime.RandomSource;
-import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.network.SimulatedLink;
 import io.concordat.simulation.internal.network.SimulatedNetwork;
+import io.concordat.simulation.internal.plan.FaultKind;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;

@@ -1,12 +1,12 @@
 package io.concordat.simulation.internal.faults;
 
 import io.concordat.runtime.HostRuntime.RandomSource;
-import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.disk.DiskFaults;
 import io.concordat.simulation.internal.disk.SimulatedDisk;
 import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
+import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.time.Incarnation;
 import java.util.List;
 import java.util.TreeMap;

@@ -4,7 +4,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.config.Limits;
-import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.engine.internal.change.epoch.EpochCodec;
 import io.concordat.engine.internal.change.epoch.EpochMessage;
@@ -16,6 +15,7 @@ import io.concordat.simulation.internal.invariants.Invariants;
 import io.concordat.simulation.internal.invariants.ReplicationInvariants;
 import io.concordat.simulation.internal.world.Configurations;
 import io.concordat.simulation.internal.world.SimulatedWorld;
+import io.concordat.transport.internal.Envelope;
 import java.util.Set;
 import java.util.TreeSet;
 

@@ -1,7 +1,6 @@
 package io.concordat.simulation.internal.monitor;
 
 import io.concordat.bytes.MalformedException;
-import io.concordat.crypto.Envelope;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.engine.internal.change.epoch.EpochMessage;
 import io.concordat.pbft.PbftMessage.NewView;
@@ -13,6 +12,7 @@ import io.concordat.simulation.internal.invariants.ReplicationInvariants;
 import io.concordat.simulation.internal.invariants.ReplicationInvariants.Ballot;
 import io.concordat.simulation.internal.world.SimulatedWorld;
 import io.concordat.transport.Frame;
+import io.concordat.transport.internal.Envelope;
 
 /** Compares what one replica sends with its synced disk and with its earlier votes, at the moment when it leaves. */
 public final class SentMessages {

@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.plan;
 
-import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.internal.cpu.CpuFault;
 import java.util.Arrays;
 import java.util.Collection;

@@ -9,7 +9,6 @@ import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
-import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.internal.cpu.Load;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,6 @@ import io.concordat.config.internal.AgreedLimits;
 import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.simulation.ByzantineBehaviour;
-import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.Signatures;
 import io.concordat.simulation.Simulation;
 import io.concordat.simulation.Trace;

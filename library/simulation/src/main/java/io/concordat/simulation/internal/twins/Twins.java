@@ -30,7 +30,7 @@ import io.concordat.protocol.ProtocolStart.ConfigurationAt;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.internal.GroupAccounts;
 import io.concordat.runtime.HostRuntime.SeededRandom;
-import io.concordat.runtime.Invariant;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.simulation.Signatures;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import java.util.ArrayDeque;

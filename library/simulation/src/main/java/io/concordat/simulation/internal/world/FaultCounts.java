@@ -1,7 +1,7 @@
 package io.concordat.simulation.internal.world;
 
-import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.internal.plan.ChangeKind;
+import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.plan.HandoverStep;
 import java.util.TreeMap;
 

@@ -3,7 +3,6 @@ package io.concordat.simulation.internal.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.simulation.FaultKind;
 import io.concordat.simulation.internal.plan.FaultSelection.GreySelection;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

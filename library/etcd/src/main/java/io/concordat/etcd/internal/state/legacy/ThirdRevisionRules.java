@@ -1,7 +1,7 @@
 package io.concordat.etcd.internal.state.legacy;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.KeyRange;
 import io.concordat.etcd.internal.state.SpaceAlarm;

@@ -1,4 +1,4 @@
-package io.concordat.services;
+package io.concordat.services.internal.catalog;
 
 import io.concordat.api.DumpReader;
 import io.concordat.api.ServiceFront;
@@ -8,6 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.internal.Providers;
+import io.concordat.services.Services;
 import io.concordat.services.counter.state.Counters;
 import io.concordat.services.internal.legacy.OldLockRules;
 import io.concordat.services.internal.legacy.SecondRevisionLimiter;

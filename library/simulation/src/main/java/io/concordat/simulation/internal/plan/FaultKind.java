@@ -1,6 +1,5 @@
-package io.concordat.simulation;
+package io.concordat.simulation.internal.plan;
 
-import io.concordat.simulation.internal.plan.FaultSelection;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;

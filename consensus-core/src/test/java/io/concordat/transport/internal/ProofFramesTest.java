@@ -1,4 +1,4 @@
-package io.concordat.transport;
+package io.concordat.transport.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
-import io.concordat.transport.ProofFrames.Question;
+import io.concordat.transport.Frame;
+import io.concordat.transport.internal.ProofFrames.Question;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

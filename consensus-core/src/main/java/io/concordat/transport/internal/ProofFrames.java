@@ -1,10 +1,11 @@
-package io.concordat.transport;
+package io.concordat.transport.internal;
 
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
+import io.concordat.transport.Frame;
 
 /**
  * Encodes PROOF and PROOF_REPLY frames. Request header, big-endian: id u64, kind u8; then for a receipt (1) session 16

@@ -1,4 +1,4 @@
-package io.concordat.transport;
+package io.concordat.transport.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,8 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.config.Settings;
 import io.concordat.engine.conformance.DrivenLoop;
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.ClientDialer;
 import io.concordat.transport.Transport.ClientReceiver;

@@ -1,11 +1,13 @@
-package io.concordat.crypto;
+package io.concordat.transport.internal;
 
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.Protobuf;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.config.Limits;
+import io.concordat.crypto.Signer;
+import io.concordat.crypto.Verifier;
 import io.concordat.crypto.Verifier.BadSignatureException;
 import io.concordat.crypto.wire.EnvelopeWire.EnvelopeHeader;
 import io.concordat.crypto.wire.EnvelopeWire.SignedHeader;

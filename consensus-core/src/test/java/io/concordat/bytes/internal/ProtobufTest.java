@@ -1,8 +1,10 @@
-package io.concordat.bytes;
+package io.concordat.bytes.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
 import io.concordat.crypto.wire.EnvelopeWire.SignedHeader;
 import org.junit.jupiter.api.Test;
 

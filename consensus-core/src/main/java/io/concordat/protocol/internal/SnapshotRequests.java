@@ -1,7 +1,8 @@
-package io.concordat.protocol;
+package io.concordat.protocol.internal;
 
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest.Outcome;
+import io.concordat.protocol.Effect;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 

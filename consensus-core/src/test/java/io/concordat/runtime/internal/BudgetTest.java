@@ -1,4 +1,4 @@
-package io.concordat.runtime;
+package io.concordat.runtime.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,14 +1,10 @@
-package io.concordat.runtime;
+package io.concordat.runtime.internal;
 
+import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
-import io.concordat.runtime.internal.ElasticPool;
-import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.OwnedThreads;
-import io.concordat.runtime.internal.PooledLoop;
-import io.concordat.runtime.internal.Uninterruptibly;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.concordat.runtime;
+package io.concordat.runtime.internal;
 
 /** Assertions that are active in production. A violation is a bug of Concordat, and the replica must stop. */
 public final class Invariant {

@@ -1,4 +1,4 @@
-package io.concordat.runtime;
+package io.concordat.runtime.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,8 +6,7 @@ import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
-import io.concordat.runtime.ThreadRuntime.ThreadLoop;
-import io.concordat.runtime.internal.OwnedThreads;
+import io.concordat.runtime.internal.ThreadRuntime.ThreadLoop;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

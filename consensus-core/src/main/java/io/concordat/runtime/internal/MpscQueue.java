@@ -1,4 +1,4 @@
-package io.concordat.runtime;
+package io.concordat.runtime.internal;
 
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,12 @@
-package io.concordat.transport;
+package io.concordat.transport.internal;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.AnswerRoom;
+import io.concordat.transport.Frame;
+import io.concordat.transport.Transport;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.ClientDialer;
 import io.concordat.transport.Transport.ClientReceiver;

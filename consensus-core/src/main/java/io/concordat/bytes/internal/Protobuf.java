@@ -1,4 +1,4 @@
-package io.concordat.bytes;
+package io.concordat.bytes.internal;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DiscardUnknownFieldsParser;
@@ -7,6 +7,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
 
 /** Converts between {@link Bytes} and Protobuf messages. */
 public final class Protobuf {
