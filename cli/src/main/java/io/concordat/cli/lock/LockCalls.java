@@ -12,7 +12,6 @@ import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.json.Json;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.Services;
-import io.concordat.services.internal.catalog.ServiceCatalog.LockProvider;
 import io.concordat.services.lock.LockMessages;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockEvent;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Option;
 
 /** Sends lock commands in a session of its own, in the name of any owner under the same client key. Thread-safe. */
 public final class LockCalls implements SessionListener {
-    private static final Bytes PREFIX = Services.prefix(LockProvider.NAME);
+    private static final Bytes PREFIX = Services.prefix(LockMessages.SERVICE);
 
     private final Duration timeout;
     private final long deadline;
@@ -58,7 +57,7 @@ public final class LockCalls implements SessionListener {
     public CompletableFuture<LockReply> submit(LockCommand command, Bytes payload, Duration within) {
         return opening.thenCompose(
                         session -> ServiceLink.of(c -> session.submit(c, within), q -> session.submit(q, within))
-                                .service(LockProvider.NAME)
+                                .service(LockMessages.SERVICE)
                                 .submit(LockMessages.encode(command, payload)))
                 .thenApply(outcome -> {
                     try {

@@ -9,7 +9,7 @@ import io.concordat.jepsen.workload.internal.RegisterService;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.counter.CounterClient;
 import io.concordat.services.counter.CounterClient.CounterResult;
-import io.concordat.services.internal.catalog.ServiceCatalog.CounterProvider;
+import io.concordat.services.counter.CounterMessages;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -56,7 +56,7 @@ public final class ClusterWorkloads {
         AtomicLong last = new AtomicLong(COUNTERS - 1);
         return new CallWorkload(
                 "counter",
-                CounterProvider.NAME,
+                CounterMessages.SERVICE,
                 Counter.from(0),
                 "counter",
                 random -> {

@@ -7,12 +7,12 @@ import io.concordat.jepsen.model.internal.LockModels.ReadWriteLock;
 import io.concordat.jepsen.model.internal.LockModels.Semaphore;
 import io.concordat.jepsen.workload.ClusterWorkload.WorkloadClient;
 import io.concordat.remote.internal.connection.ClusterConnection;
-import io.concordat.services.internal.catalog.ServiceCatalog.LockProvider;
 import io.concordat.services.lock.FencedResource;
 import io.concordat.services.lock.FencedResource.StaleFenceException;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockFailedException;
+import io.concordat.services.lock.LockMessages;
 import io.concordat.services.lock.LockOptions;
 import io.concordat.services.lock.LockRequest;
 import java.time.Duration;
@@ -95,7 +95,7 @@ final class LockWorkload implements ClusterWorkload {
 
     @Override
     public List<String> services() {
-        return List.of(LockProvider.NAME);
+        return List.of(LockMessages.SERVICE);
     }
 
     @Override

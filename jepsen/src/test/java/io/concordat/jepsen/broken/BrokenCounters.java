@@ -8,6 +8,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.services.counter.CounterMessages;
 import io.concordat.services.internal.catalog.ServiceCatalog.CounterProvider;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -22,7 +23,7 @@ final class BrokenCounters {
     abstract static class Provider implements ServiceProvider {
         @Override
         public String name() {
-            return CounterProvider.NAME;
+            return CounterMessages.SERVICE;
         }
 
         static StateMachine right(Limits limits) {

@@ -22,7 +22,7 @@ final class BrokenLocks {
     abstract static class Provider implements ServiceProvider {
         @Override
         public String name() {
-            return LockProvider.NAME;
+            return LockMessages.SERVICE;
         }
 
         static StateMachine right(Limits limits) {

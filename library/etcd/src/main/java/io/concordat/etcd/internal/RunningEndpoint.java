@@ -24,7 +24,7 @@ import io.concordat.net.internal.certificate.CertificateWatch;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.PortBudget;
 import io.concordat.services.ServiceLink;
-import io.concordat.services.internal.catalog.ServiceCatalog.LimiterProvider;
+import io.concordat.services.limiter.LimiterMessages;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -131,7 +131,7 @@ public final class RunningEndpoint implements AutoCloseable {
                 context,
                 new MemberSeals((MemberIdentity) context.node()),
                 timed -> mounted ? ServiceLink.of(timed).service(EtcdStore.NAME) : ServiceLink.of(timed),
-                mounted ? ServiceLink.of(group.within(Duration.ofSeconds(2))).service(LimiterProvider.NAME) : null,
+                mounted ? ServiceLink.of(group.within(Duration.ofSeconds(2))).service(LimiterMessages.SERVICE) : null,
                 settings::rules,
                 () -> settings.members(endpoint.portNumber));
         try {

@@ -14,7 +14,6 @@ import io.concordat.services.counter.CounterMessages.CounterList;
 import io.concordat.services.counter.CounterMessages.CounterReply;
 import io.concordat.services.internal.ExpiringAdd;
 import io.concordat.services.internal.NameLimit;
-import io.concordat.services.internal.catalog.ServiceCatalog.CounterProvider;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +33,7 @@ public final class CounterClient {
 
     /** For the counters that {@link io.concordat.services.Services} has mounted. */
     public static CounterClient mounted(ServiceLink link) {
-        return new CounterClient(link.service(CounterProvider.NAME));
+        return new CounterClient(link.service(CounterMessages.SERVICE));
     }
 
     /** For the counters of a group with services, such as {@code main} of a cluster. */

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * the value that was found and an error code.
  */
 public final class CounterMessages {
+    /** The name under which a group mounts the service. */
+    public static final String SERVICE = "counter";
+
     private static final int GET = 0;
     private static final int ADD = 1;
     private static final int SET = 2;

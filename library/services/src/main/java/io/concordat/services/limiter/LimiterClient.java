@@ -9,7 +9,6 @@ import io.concordat.client.internal.Futures;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.internal.ClusterLink;
 import io.concordat.services.internal.NameLimit;
-import io.concordat.services.internal.catalog.ServiceCatalog.LimiterProvider;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Decision;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Listed;
@@ -41,7 +40,7 @@ public final class LimiterClient {
 
     /** For the limiter that {@link io.concordat.services.Services} has mounted. */
     public static LimiterClient mounted(ServiceLink link) {
-        return new LimiterClient(link.service(LimiterProvider.NAME));
+        return new LimiterClient(link.service(LimiterMessages.SERVICE));
     }
 
     /** For the limiter of a group with services, such as {@code main} of a cluster. */

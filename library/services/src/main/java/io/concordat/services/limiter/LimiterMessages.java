@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What clients and the limiter send each other, and its encoding: a u8 for the kind, then the fields in order. */
 public final class LimiterMessages {
+    /** The name under which a group mounts the service. */
+    public static final String SERVICE = "limiter";
+
     private LimiterMessages() {}
 
     /** What clients ask of the limiter, and its encoding: u8 kind, then the fields in order. Names are UTF-8. */

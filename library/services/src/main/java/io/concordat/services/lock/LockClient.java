@@ -12,7 +12,6 @@ import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.InvisibleEnds;
 import io.concordat.runtime.internal.Logs;
 import io.concordat.services.ServiceLink;
-import io.concordat.services.internal.catalog.ServiceCatalog.LockProvider;
 import io.concordat.services.lock.LockMessages.LockOwner;
 import io.concordat.services.lock.LockMessages.LockPage;
 import io.concordat.services.lock.LockMessages.LockQuery;
@@ -293,7 +292,7 @@ public final class LockClient implements AutoCloseable {
         ServiceLink link = ServiceLink.of(
                         bytes -> cluster.query(bytes, options.timeout()),
                         bytes -> cluster.query(bytes, options.timeout()))
-                .service(LockProvider.NAME);
+                .service(LockMessages.SERVICE);
         // A read has no effect, so without an answer it counts as not executed.
         return Futures.map(
                 link.query(LockMessages.encode(query)),

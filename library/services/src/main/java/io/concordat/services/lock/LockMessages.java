@@ -16,6 +16,9 @@ import java.util.List;
  * owner is a u8 for the length of its session, 0 or 16, the session, and the label.
  */
 public final class LockMessages {
+    /** The name under which a group mounts the service. */
+    public static final String SERVICE = "lock";
+
     private static final int SESSION = 16;
     /** For names and labels in answers, which the service has already checked. */
     private static final int ANY = 64 << 10;

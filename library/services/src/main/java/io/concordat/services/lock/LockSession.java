@@ -15,7 +15,6 @@ import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.Services;
-import io.concordat.services.internal.catalog.ServiceCatalog.LockProvider;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockEvent;
 import io.concordat.services.lock.LockMessages.LockOwner;
@@ -37,7 +36,7 @@ final class LockSession implements SessionListener, Waiting {
     /** Bounds {@code early}, where events of abandoned acquisitions remain. */
     private static final int MAX_EARLY = 10_000;
 
-    private static final Bytes PREFIX = Services.prefix(LockProvider.NAME);
+    private static final Bytes PREFIX = Services.prefix(LockMessages.SERVICE);
 
     /** How long listeners may take to stop their work before a lost lock is handed on. */
     private static final Duration GRACE = Duration.ofMillis(500);
@@ -136,7 +135,7 @@ final class LockSession implements SessionListener, Waiting {
         Function<Bytes, CompletableFuture<Outcome>> submit = bytes -> command instanceof LockCommand.Renew
                 ? context.submitRenewal(session, bytes, timeout)
                 : context.submit(session, bytes, timeout, inOutage);
-        ServiceLink way = ServiceLink.of(submit, submit).service(LockProvider.NAME);
+        ServiceLink way = ServiceLink.of(submit, submit).service(LockMessages.SERVICE);
         return Futures.map(way.submit(LockMessages.encode(command, Bytes.EMPTY)), outcome -> {
             LockReply reply = read(outcome, LockMessages::decodeReply, ErrorCode.TIMEOUT);
             long early = surplus.getAsLong();

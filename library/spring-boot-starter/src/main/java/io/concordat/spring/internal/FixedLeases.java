@@ -10,7 +10,6 @@ import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.error.ErrorCode;
 import io.concordat.services.ServiceLink;
-import io.concordat.services.internal.catalog.ServiceCatalog.LockProvider;
 import io.concordat.services.lock.LockMessages;
 import io.concordat.services.lock.LockMessages.LockCommand;
 import io.concordat.services.lock.LockMessages.LockNeed;
@@ -152,7 +151,7 @@ public final class FixedLeases {
     private static CompletableFuture<Outcome> send(ClientSession session, LockCommand command, Duration timeout) {
         Function<Bytes, CompletableFuture<Outcome>> submit = bytes -> session.submit(bytes, timeout);
         return ServiceLink.of(submit, submit)
-                .service(LockProvider.NAME)
+                .service(LockMessages.SERVICE)
                 .submit(LockMessages.encode(command, Bytes.EMPTY));
     }
 

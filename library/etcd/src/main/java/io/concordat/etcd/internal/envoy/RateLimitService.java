@@ -13,7 +13,7 @@ import io.concordat.etcd.internal.wire.Envoy.RateLimitRequest;
 import io.concordat.etcd.internal.wire.Envoy.RateLimitResponse;
 import io.concordat.etcd.internal.wire.Envoy.Span;
 import io.concordat.services.ServiceLink;
-import io.concordat.services.internal.catalog.ServiceCatalog.LimiterProvider;
+import io.concordat.services.limiter.LimiterMessages;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply.Decision;
 import io.concordat.services.limiter.RateLimit;
 import io.concordat.services.limiter.internal.Hits;
@@ -36,7 +36,7 @@ public final class RateLimitService {
     private final ServiceLink limiter;
     private final HitsAsTakes beforeUpgrade;
     private final RefusalLog log = new RefusalLog(
-            LimiterProvider.NAME, "Envoy applies no limit to such calls, unless failure_mode_deny is set.");
+            LimiterMessages.SERVICE, "Envoy applies no limit to such calls, unless failure_mode_deny is set.");
 
     public RateLimitService(ServiceLink limiter) {
         this.limiter = limiter;

@@ -9,10 +9,13 @@ import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.internal.Providers;
 import io.concordat.services.Services;
+import io.concordat.services.counter.CounterMessages;
 import io.concordat.services.counter.state.Counters;
 import io.concordat.services.internal.legacy.OldLockRules;
 import io.concordat.services.internal.legacy.SecondRevisionLimiter;
+import io.concordat.services.limiter.LimiterMessages;
 import io.concordat.services.limiter.state.Limiters;
+import io.concordat.services.lock.LockMessages;
 import io.concordat.services.lock.LockMessages.LockLimits;
 import io.concordat.services.lock.state.Locks;
 import java.util.ArrayList;
@@ -160,11 +163,9 @@ public final class ServiceCatalog {
     }
 
     public static final class CounterProvider implements ServiceProvider {
-        public static final String NAME = "counter";
-
         @Override
         public String name() {
-            return NAME;
+            return CounterMessages.SERVICE;
         }
 
         @Override
@@ -174,11 +175,9 @@ public final class ServiceCatalog {
     }
 
     public static final class LockProvider implements ServiceProvider {
-        public static final String NAME = "lock";
-
         @Override
         public String name() {
-            return NAME;
+            return LockMessages.SERVICE;
         }
 
         @Override
@@ -188,11 +187,9 @@ public final class ServiceCatalog {
     }
 
     public static final class LimiterProvider implements ServiceProvider {
-        public static final String NAME = "limiter";
-
         @Override
         public String name() {
-            return NAME;
+            return LimiterMessages.SERVICE;
         }
 
         @Override

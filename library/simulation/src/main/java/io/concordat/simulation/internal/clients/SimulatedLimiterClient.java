@@ -9,8 +9,8 @@ import io.concordat.client.internal.core.ClientCore;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.services.ServiceLink;
-import io.concordat.services.internal.catalog.ServiceCatalog.LimiterProvider;
 import io.concordat.services.limiter.LimiterClient;
+import io.concordat.services.limiter.LimiterMessages;
 import io.concordat.services.limiter.RateLimit;
 import io.concordat.services.limiter.Verdict;
 import io.concordat.services.limiter.internal.Decider;
@@ -63,7 +63,7 @@ public final class SimulatedLimiterClient {
         this.clock = client.runtime().clock();
         this.random = client.runtime().random().split();
         this.nextAt = clock.monotonicNanos();
-        this.link = ServiceLink.of(this::submit, this::submit).service(LimiterProvider.NAME);
+        this.link = ServiceLink.of(this::submit, this::submit).service(LimiterMessages.SERVICE);
         Bytes holder =
                 new ByteWriter(16).u64(random.nextLong()).u64(random.nextLong()).toBytes();
         this.reportedName = REPORTED.name() + holder.toHex();

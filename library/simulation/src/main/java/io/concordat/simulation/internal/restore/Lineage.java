@@ -20,8 +20,8 @@ import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.services.counter.CounterClient;
 import io.concordat.services.counter.CounterClient.CounterResult;
-import io.concordat.services.internal.catalog.ServiceCatalog.CounterProvider;
-import io.concordat.services.internal.catalog.ServiceCatalog.LockProvider;
+import io.concordat.services.counter.CounterMessages;
+import io.concordat.services.lock.LockMessages;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,8 +40,8 @@ import java.util.stream.IntStream;
  */
 public final class Lineage {
     private static final int SUCCESSORS = 2;
-    private static final List<String> COUNTERS = List.of(CounterProvider.NAME);
-    private static final List<String> BOTH = List.of(CounterProvider.NAME, LockProvider.NAME);
+    private static final List<String> COUNTERS = List.of(CounterMessages.SERVICE);
+    private static final List<String> BOTH = List.of(CounterMessages.SERVICE, LockMessages.SERVICE);
     private static final long START_MICROS = 1_800_000_000_000_000L;
     private static final long YEAR_MICROS = Duration.ofDays(365).toNanos() / 1_000;
 
@@ -151,7 +151,7 @@ public final class Lineage {
                     "restored-data-is-whole",
                     () -> group.name() + " counts " + value + ", and not " + (count.least + 1) + " to " + count.most);
             counts.put(group.id(), new Count(value, value + (count.most - count.least - 1)));
-            if (group.services().contains(LockProvider.NAME)) {
+            if (group.services().contains(LockMessages.SERVICE)) {
                 locks.take(cluster, group.id());
             }
         }

@@ -15,10 +15,13 @@ import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.services.Services;
+import io.concordat.services.counter.CounterMessages;
 import io.concordat.services.internal.catalog.ServiceCatalog;
 import io.concordat.services.internal.catalog.ServiceCatalog.CounterProvider;
 import io.concordat.services.internal.catalog.ServiceCatalog.LimiterProvider;
 import io.concordat.services.internal.catalog.ServiceCatalog.LockProvider;
+import io.concordat.services.limiter.LimiterMessages;
+import io.concordat.services.lock.LockMessages;
 import io.concordat.simulation.internal.invariants.CertificateInvariants;
 import io.concordat.simulation.internal.invariants.Checks;
 import io.concordat.simulation.internal.invariants.EpochInvariants;
@@ -155,12 +158,12 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
 
     /** The services of group 0 in {@code configuration}, or null. Every build but the first has the counters. */
     public @Nullable Services newServices(Configuration configuration, int build) {
-        List<String> names = new ArrayList<>(List.of(LockProvider.NAME));
+        List<String> names = new ArrayList<>(List.of(LockMessages.SERVICE));
         if (build > 0) {
-            names.add(CounterProvider.NAME);
+            names.add(CounterMessages.SERVICE);
         }
         if (plan.limiter) {
-            names.add(LimiterProvider.NAME);
+            names.add(LimiterMessages.SERVICE);
         }
         return services
                 ? new ServiceCatalog(List.of(new LockProvider(), new CounterProvider(), new LimiterProvider()))
