@@ -81,6 +81,7 @@ module io.concordat.core {
             io.concordat.client,
             io.concordat.engine,
             io.concordat.etcd,
+            io.concordat.jepsen,
             io.concordat.net,
             io.concordat.node,
             io.concordat.pbft,

@@ -22,6 +22,7 @@ module io.concordat.net {
             io.concordat.remote;
     exports io.concordat.net.internal.text to
             io.concordat.etcd,
+            io.concordat.jepsen,
             io.concordat.node,
             io.concordat.remote;
 }

@@ -108,14 +108,7 @@ public final class ReplicaHost implements AutoCloseable {
         }
     }
 
-    /**
-     * As above, for the modules of Concordat. {@code setup} gives what is the same in all epochs, and {@code epochs}
-     * the rest.
-     *
-     * @deprecated unsupported: it is exported only for the other modules of Concordat
-     */
-    @Deprecated
-    @SuppressWarnings("exports")
+    /** As above. {@code setup} gives what is the same in all epochs, and {@code epochs} the rest. */
     public static ReplicaHost start(HostSetup setup, EpochHost epochs) throws StartRefused {
         CompletableFuture<String> failure = new CompletableFuture<>();
         ReplicaHost host;
@@ -158,24 +151,12 @@ public final class ReplicaHost implements AutoCloseable {
         return groups.configuration();
     }
 
-    /**
-     * For the modules of Concordat: the newest history of group 0 that this node has verified.
-     *
-     * @deprecated unsupported: it is exported only for the other modules of Concordat
-     */
-    @Deprecated
-    @SuppressWarnings("exports")
+    /** The newest history of group 0 that this node has verified. */
     public EpochHistory history() {
         return groups.history();
     }
 
-    /**
-     * For the modules of Concordat: certificates of group 0 from any source. They are verified here.
-     *
-     * @deprecated unsupported: it is exported only for the other modules of Concordat
-     */
-    @Deprecated
-    @SuppressWarnings("exports")
+    /** Takes certificates of group 0 from any source. They are verified here. */
     public void learn(EpochUpdate update) {
         groups.learn(update);
     }
