@@ -1,6 +1,7 @@
 /** The disk of a node: RocksDB and files. */
 @SuppressWarnings("module") // the modules after "to" are built later
 module io.concordat.storage {
+    requires io.concordat.core;
     requires io.concordat.engine;
     requires jdk.unsupported; // direct I/O
     requires org.slf4j;
