@@ -4,6 +4,7 @@ import io.concordat.approval.internal.ApprovalRules;
 import io.concordat.approval.internal.ConfigurationFacts;
 import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.ConfigurationEntries;
 import io.concordat.change.internal.GroupEpochs;
 import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.UpgradeRisks;
@@ -23,8 +24,8 @@ public final class ConfigurationDifference {
      * people, and may change.
      */
     public static List<String> between(Configuration present, Configuration next) {
-        Map<String, String> before = ConfigurationFacts.of(present, present.entries());
-        Map<String, String> after = ConfigurationFacts.of(next, next.entries());
+        Map<String, String> before = ConfigurationFacts.of(present);
+        Map<String, String> after = ConfigurationFacts.of(next);
         List<String> lines = new ArrayList<>();
         after.forEach((subject, fact) -> {
             String was = before.get(subject);
@@ -41,7 +42,7 @@ public final class ConfigurationDifference {
             }
         });
         if (!next.equals(next.after(present))) {
-            GroupEpochs listed = next.entries().epochs();
+            GroupEpochs listed = ConfigurationEntries.decode(next.texts()).epochs();
             lines.add(
                     listed.equals(GroupEpochs.NONE) ? "hand over every group" : "hand over the groups as in " + listed);
         }

@@ -86,7 +86,10 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
          * larger the state is, so under a fixed bound a member would fetch a large one again and again.
          */
         public void marked(SnapshotMark mark, long appended) {
-            snapshotBytes = LargeStates.takesLongToFetch(mark.id()) ? mark.id().bytes() : 0;
+            snapshotBytes =
+                    LargeStates.takesLongToFetch(mark.id().bytes(), mark.id().leastStoreBytes())
+                            ? mark.id().bytes()
+                            : 0;
             marked(mark.id().position(), appended);
         }
 

@@ -109,12 +109,6 @@ public final class NettyTransport implements Transport {
 
     private volatile boolean closed;
 
-    /** An agreed key that only nodes compare: the revision of the rules by which they execute a log. */
-    public static final String ENGINE = "engine-revision";
-
-    /** An agreed key that only nodes compare: the versions of their state machines. */
-    public static final String MACHINES = "state-machine";
-
     /**
      * @param peers where every other member listens for nodes; port 0 means "not known yet", see {@link #locate}
      * @param agreed the configuration that all nodes must share, by key

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OlderReleasesTest {
     private final TestCluster cluster = new TestCluster(false, 2);
     private final Recorder two = new Recorder(22);
-    private final SortedMap<String, String> agreed = new TreeMap<>(Map.of(NettyTransport.ENGINE, "9"));
+    private final SortedMap<String, String> agreed = new TreeMap<>(Map.of(Hello.ENGINE, "9"));
     private final Probe probe = new Probe(cluster.security(cluster.keys.get(1)), agreed);
 
     @AfterEach
@@ -81,7 +81,7 @@ class OlderReleasesTest {
     })
     void theHelloShowsAnEarlyReleaseAndARevisionThatTheLastOneCannotShare(
             String revision, int abilities, String release, String answer) throws Exception {
-        agreed.put(NettyTransport.ENGINE, revision);
+        agreed.put(Hello.ENGINE, revision);
         start();
 
         assertThat(dial(Lane.CONTROL, 7, 1, abilities, release)).isEqualTo(answer);

@@ -98,7 +98,9 @@ final class RaftSnapshots {
      * fetched: under load, little of it would count for the other snapshot.
      */
     void offered(int leader, SnapshotMark mark) {
-        boolean fetchesMuch = fetching != null && LargeStates.takesLongToFetch(fetching.id());
+        boolean fetchesMuch = fetching != null
+                && LargeStates.takesLongToFetch(
+                        fetching.id().bytes(), fetching.id().leastStoreBytes());
         if (swapping == null && !fetchesMuch && !isSame(fetching, mark.id())) {
             fetching = mark;
             out.add(new Effect.InstallSnapshot(mark.id(), sources(leader, mark)));

@@ -24,7 +24,7 @@ public final class CharterIndex {
         this.rights = rights;
         this.ownBounds = GroupLimits.byGroup(settings);
         this.common = GroupLimits.withBounds(settings, "");
-        boolean keepsAll = !provesKeys(settings);
+        boolean keepsAll = !RightsTable.areEnforced(settings);
         for (EnrolledClient client : clients) {
             List<Grant> grants = rights.byKey().get(client.key());
             // Administrators stay in every charter, because an empty list of keys would restrict nobody.
@@ -38,11 +38,6 @@ public final class CharterIndex {
                     .computeIfAbsent(group, first -> new ArrayList<>())
                     .add(client));
         }
-    }
-
-    /** If not, a group serves keys that it does not know, so its charter must name those that it has to refuse. */
-    static boolean provesKeys(Settings agreed) {
-        return agreed.flag("tls", true) || agreed.flag("signatures", true);
     }
 
     /** Administrators, the keys that are not restricted, and those with a right in {@code group}. */

@@ -9,10 +9,9 @@ import io.concordat.config.Settings;
  * those added later.
  */
 public final class RestoreFloor {
-    public static final String KEY = "restore.floor";
+    public static final long MOST = GroupRegistry.MOST_FLOOR;
 
-    /** JSON parsers keep whole numbers exact up to here. As a time in microseconds it is the year 2255. */
-    public static final long MOST = 1L << 53;
+    public static final String KEY = "restore.floor";
 
     private static final long MINUTE_MICROS = 60_000_000;
     private static final long DAY_MICROS = 24 * 60 * MINUTE_MICROS;

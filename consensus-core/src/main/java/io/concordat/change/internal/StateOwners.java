@@ -21,7 +21,7 @@ public record StateOwners(boolean exist, List<Integer> sharedGroups, List<Bytes>
     public static final StateOwners NONE = new StateOwners(false, List.of(), List.of());
 
     static StateOwners of(Configuration configuration) {
-        if (!GroupLimits.hasOwners(configuration)) {
+        if (!exist(configuration)) {
             return NONE;
         }
         return new StateOwners(
@@ -48,5 +48,12 @@ public record StateOwners(boolean exist, List<Integer> sharedGroups, List<Bytes>
     /** For a key that is not restricted. */
     boolean include(int group, Bytes key) {
         return exist && !sharedGroups.contains(group) && !guests.contains(key);
+    }
+
+    /** Whether some keys may fill a whole group. */
+    public static boolean exist(Configuration configuration) {
+        return configuration.revision() >= Revisions.STATE_OWNERS
+                && !configuration.roster().byzantine()
+                && GroupLimits.usual(configuration.settings()).hasUsualShare();
     }
 }

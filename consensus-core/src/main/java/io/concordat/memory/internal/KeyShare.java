@@ -7,6 +7,7 @@ import static io.concordat.memory.internal.MemorySetting.overlaid;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.StateOwners;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.ByteSizes;
 import java.util.Map;
@@ -42,7 +43,7 @@ public final class KeyShare {
         Map<String, String> lowered = new TreeMap<>(Map.of(STATE.key, ByteSizes.exact(state)));
         // A share above the whole state still means all of it, and a default that stays can follow the state later.
         // A scaled default would count as chosen, and suddenly bind the programs that own their groups.
-        if (before.perClient() <= before.state() && (before.isHalved() || !GroupLimits.hasOwners(next))) {
+        if (before.perClient() <= before.state() && (before.isHalved() || !StateOwners.exist(next))) {
             // The next division starts from this value, so any rounding would add up.
             long share = before.isHalved()
                     ? Math.max(MIB, state / 2)

@@ -1,7 +1,5 @@
 package io.concordat.runtime.internal;
 
-import io.concordat.protocol.SnapshotMark.SnapshotId;
-
 /** Which states take long to rebuild or to fetch. Sizes are those of snapshots. Nothing here decides a result. */
 public final class LargeStates {
     private static final long LARGE_BYTES = 16 << 20;
@@ -44,7 +42,7 @@ public final class LargeStates {
     }
 
     /** Whether the transfer may outlast the next snapshots, and is too costly to begin again. */
-    public static boolean takesLongToFetch(SnapshotId id) {
-        return id.leastStoreBytes() > 0 || isLarge(id.bytes());
+    public static boolean takesLongToFetch(long bytes, long storeBytes) {
+        return storeBytes > 0 || isLarge(bytes);
     }
 }

@@ -1,5 +1,6 @@
 package io.concordat.runtime.internal;
 
+import io.concordat.change.internal.Revisions;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record OldRevisionCall(int revision, Consumer<String> irregular) {
     /** From the next engine revision on, irregular bytes are refused. */
-    public static final int LAST_REVISION = 4;
+    public static final int LAST_REVISION = Revisions.REGULAR_RECORDS - 1;
 
     private static final ThreadLocal<@Nullable OldRevisionCall> CURRENT = new ThreadLocal<>();
 

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * A change that waits for administrators.
  *
- * @param difference to the present configuration, as {@link io.concordat.change.ConfigurationDifference} describes it.
+ * @param difference to the present configuration, in lines of text for people.
  *     The limits that change with it follow. This client has computed it, so neither a member nor the proposer can
  *     hide a part. If members may have signed the change, a last line that begins with WARNING says so
  * @param approvers those whose approval at least one correct voter holds

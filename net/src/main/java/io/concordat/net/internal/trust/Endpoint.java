@@ -7,7 +7,6 @@ import io.concordat.change.internal.Release;
 import io.concordat.change.internal.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
-import io.concordat.net.NettyTransport;
 import io.concordat.net.SettingValues;
 import io.concordat.net.TlsIdentity;
 import io.concordat.net.WireCounters;
@@ -106,7 +105,7 @@ public record Endpoint(
             Configuration newest = history.configuration();
             return newest == null ? Revisions.NEWEST : newest.revision();
         }
-        Matcher first = NUMBER.matcher(configuration.getOrDefault(NettyTransport.ENGINE, ""));
+        Matcher first = NUMBER.matcher(configuration.getOrDefault(Hello.ENGINE, ""));
         return first.lookingAt() ? Integer.parseInt(first.group()) : Revisions.NEWEST;
     }
 

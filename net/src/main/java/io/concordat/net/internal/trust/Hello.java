@@ -5,7 +5,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.internal.Protobuf;
 import io.concordat.error.ErrorCode;
-import io.concordat.net.NettyTransport;
 import io.concordat.net.wire.HelloWire;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
@@ -51,6 +50,12 @@ public record Hello(
         int abilities,
         Bytes address,
         String release) {
+    /** An agreed key that only nodes compare: the revision of the rules by which they execute a log. */
+    public static final String ENGINE = "engine-revision";
+
+    /** An agreed key that only nodes compare: the versions of their state machines. */
+    public static final String MACHINES = "state-machine";
+
     static final int MIN_VERSION = 1;
     static final int MAX_VERSION = 1;
     /** Every side sends all three bits, because release 0.14 takes a side that lacks one for an early release. */
@@ -61,7 +66,7 @@ public record Hello(
     private static final int MAX_KEYS = 128;
     private static final Pattern KEY = Pattern.compile("[a-z0-9.-]{1,64}");
     private static final Pattern VALUE = Pattern.compile("[ -~]{0,64}");
-    private static final Set<String> OF_THE_BUILD = Set.of(NettyTransport.ENGINE, NettyTransport.MACHINES);
+    private static final Set<String> OF_THE_BUILD = Set.of(ENGINE, MACHINES);
 
     public static final PeerHello NO_FACTS = new PeerHello(SignedStart.NONE, SignedStart.NONE);
 

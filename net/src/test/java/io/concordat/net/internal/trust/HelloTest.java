@@ -9,7 +9,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
-import io.concordat.net.NettyTransport;
 import io.concordat.net.TestCluster;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
 import io.concordat.net.internal.trust.Hello.RejectReason;
@@ -74,7 +73,7 @@ class HelloTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {NettyTransport.MACHINES, NettyTransport.ENGINE})
+    @ValueSource(strings = {Hello.MACHINES, Hello.ENGINE})
     void F01_nodesThatExecuteALogDifferentlyRefuseEachOther(String key) throws Exception {
         TreeMap<String, String> next = new TreeMap<>(AGREED);
         next.put(key, "2");

@@ -21,7 +21,7 @@ public final class SnapshotOffers {
     public record Choice(SnapshotId id, List<Integer> sources) {
         /** The transfer of a large state takes long, so nodes whose offers come later must keep it too. */
         public List<Integer> sourcesAmong(Collection<Integer> others) {
-            return !LargeStates.takesLongToFetch(id)
+            return !LargeStates.takesLongToFetch(id.bytes(), id.leastStoreBytes())
                     ? sources
                     : Stream.concat(sources.stream(), others.stream())
                             .distinct()

@@ -31,6 +31,7 @@ import io.concordat.net.NettyTransport;
 import io.concordat.net.Security;
 import io.concordat.net.Security.PinnedTrust;
 import io.concordat.net.internal.certificate.TlsCertificates;
+import io.concordat.net.internal.trust.Hello;
 import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.node.internal.code.MachineCatalog;
@@ -200,8 +201,8 @@ public record NodeDirectory(Path home, NodeFile own, EpochFiles epochs) {
         PinnedTrust trust = new PinnedTrust(members, new TreeSet<>(cluster.clients()), new TreeSet<>(cluster.admins()));
         Security security = cluster.tls() ? Security.tls(key, trust, certificates) : Security.insecure(key.publicKey());
         SortedMap<String, String> agreed = cluster.agreed();
-        agreed.put(NettyTransport.ENGINE, cluster.revision() + (migrated ? OriginFile.REVISION_SUFFIX : ""));
-        agreed.put(NettyTransport.MACHINES, epochs.known().epoch() == 0 ? versions(first, machines) : "none");
+        agreed.put(Hello.ENGINE, cluster.revision() + (migrated ? OriginFile.REVISION_SUFFIX : ""));
+        agreed.put(Hello.MACHINES, epochs.known().epoch() == 0 ? versions(first, machines) : "none");
         return new NettyTransport(
                 new NettyTransport.Config(
                         self.node(),

@@ -173,7 +173,7 @@ public final class NetworkEpochs extends NodeEpochs {
         if (next.roster().member(parts.self()).isPresent()) {
             ConfigRefused.planned(
                     () -> MemoryPlan.of(HeapDemand.of(next), directory.own().heapBytes()));
-            if (GroupLimits.raisesAny(newest(), next)) {
+            if (raisesABound(newest(), next)) {
                 NodeHeap.of(next, parts.own(), next.groups().stream().anyMatch(this::keepsChanges))
                         .require();
             }
@@ -234,5 +234,16 @@ public final class NetworkEpochs extends NodeEpochs {
     public void settled(Configuration configuration) {
         transport.settled(configuration.epoch());
         super.settled(configuration);
+    }
+
+    /** Whether a group of both configurations may hold more in {@code next}. */
+    private static boolean raisesABound(Configuration present, Configuration next) {
+        return !present.settings().equals(next.settings())
+                && present.groups().stream()
+                        .filter(group -> !next.hasRemoved(group.id()))
+                        .anyMatch(group ->
+                                GroupLimits.of(next.settings(), group.name()).state()
+                                        > GroupLimits.of(present.settings(), group.name())
+                                                .state());
     }
 }
