@@ -18,12 +18,18 @@ module io.concordat.core {
     exports io.concordat.protocol;
     exports io.concordat.runtime;
     exports io.concordat.transport;
-    exports io.concordat.approval.internal to
+    exports io.concordat.api.internal to
             io.concordat.client,
             io.concordat.engine,
             io.concordat.node,
+            io.concordat.records,
             io.concordat.remote,
+            io.concordat.services,
             io.concordat.simulation;
+    exports io.concordat.approval.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.node;
     exports io.concordat.batch.internal to
             io.concordat.engine,
             io.concordat.node,
@@ -36,11 +42,28 @@ module io.concordat.core {
             io.concordat.net,
             io.concordat.node,
             io.concordat.pbft,
-            io.concordat.raft,
             io.concordat.remote,
             io.concordat.services,
             io.concordat.simulation,
             io.concordat.storage;
+    exports io.concordat.change.internal.parts to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.net,
+            io.concordat.node,
+            io.concordat.pbft,
+            io.concordat.remote,
+            io.concordat.services,
+            io.concordat.simulation;
+    exports io.concordat.change.internal.settings to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.net,
+            io.concordat.node,
+            io.concordat.pbft,
+            io.concordat.raft,
+            io.concordat.remote,
+            io.concordat.simulation;
     exports io.concordat.config.internal to
             io.concordat.client,
             io.concordat.engine,
@@ -66,12 +89,32 @@ module io.concordat.core {
             io.concordat.client,
             io.concordat.engine,
             io.concordat.simulation;
-    exports io.concordat.memory.internal to
+    exports io.concordat.machine.internal to
             io.concordat.client,
             io.concordat.engine,
             io.concordat.node,
+            io.concordat.simulation,
+            io.concordat.storage;
+    exports io.concordat.memory.internal to
+            io.concordat.client,
+            io.concordat.node,
             io.concordat.remote,
             io.concordat.simulation;
+    exports io.concordat.pacing.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.net,
+            io.concordat.node,
+            io.concordat.pbft,
+            io.concordat.raft,
+            io.concordat.simulation;
+    exports io.concordat.platform.internal to
+            io.concordat.net,
+            io.concordat.node,
+            io.concordat.records,
+            io.concordat.remote,
+            io.concordat.services,
+            io.concordat.storage;
     exports io.concordat.protocol.internal to
             io.concordat.engine,
             io.concordat.pbft,
@@ -86,11 +129,19 @@ module io.concordat.core {
             io.concordat.node,
             io.concordat.pbft,
             io.concordat.raft,
-            io.concordat.records,
             io.concordat.remote,
             io.concordat.services,
             io.concordat.simulation,
             io.concordat.spring,
+            io.concordat.storage;
+    exports io.concordat.text.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.net,
+            io.concordat.node,
+            io.concordat.remote,
+            io.concordat.services,
+            io.concordat.simulation,
             io.concordat.storage;
 
     // Protobuf reads the fields of generated classes by reflection.

@@ -20,9 +20,18 @@ module io.concordat.net {
             io.concordat.etcd,
             io.concordat.node,
             io.concordat.remote;
+    exports io.concordat.net.internal.handshake to
+            io.concordat.node,
+            io.concordat.remote;
+    exports io.concordat.net.internal.keys to
+            io.concordat.node,
+            io.concordat.remote;
     exports io.concordat.net.internal.text to
             io.concordat.etcd,
             io.concordat.jepsen,
+            io.concordat.node,
+            io.concordat.remote;
+    exports io.concordat.net.internal.trust to
             io.concordat.node,
             io.concordat.remote;
 }

@@ -9,6 +9,8 @@ module io.concordat.storage {
 
     exports io.concordat.storage to
             io.concordat.node;
+    exports io.concordat.storage.internal.files to
+            io.concordat.node;
     exports io.concordat.storage.internal.history to
             io.concordat.node;
     exports io.concordat.storage.internal.store to

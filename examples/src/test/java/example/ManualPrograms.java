@@ -3,7 +3,7 @@ package example;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.Concordat;
-import io.concordat.net.SecretFile;
+import io.concordat.net.internal.keys.SecretFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.internal.process.PortAllocator;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.concordat;
 
 import io.concordat.api.StateMachine;
-import io.concordat.runtime.internal.MachineOnDisk;
+import io.concordat.machine.internal.MachineOnDisk;
 import java.util.function.Function;
 import java.util.function.Supplier;
 

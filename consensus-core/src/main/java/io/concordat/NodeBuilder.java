@@ -2,13 +2,13 @@ package io.concordat;
 
 import io.concordat.api.Node;
 import io.concordat.api.StateMachine;
-import io.concordat.change.internal.MachineOfType;
-import io.concordat.change.internal.MachineVersions;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
-import io.concordat.runtime.internal.Libraries;
-import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.Providers;
+import io.concordat.machine.internal.MachineOfType;
+import io.concordat.machine.internal.MachineVersions;
+import io.concordat.platform.internal.Libraries;
+import io.concordat.platform.internal.Providers;
+import io.concordat.text.internal.Logs;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileLockInterruptionException;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;

@@ -1,8 +1,8 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.LayoutFormat;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.runtime.internal.LayoutFormat;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;

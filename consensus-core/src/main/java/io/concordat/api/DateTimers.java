@@ -1,8 +1,8 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.EngineCall;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.EngineCall;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;

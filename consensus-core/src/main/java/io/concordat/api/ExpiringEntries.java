@@ -1,10 +1,10 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.EngineCall;
+import io.concordat.api.internal.ReadAhead;
+import io.concordat.api.internal.ReadableState;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.EngineCall;
-import io.concordat.runtime.internal.ReadAhead;
-import io.concordat.runtime.internal.ReadableState;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 

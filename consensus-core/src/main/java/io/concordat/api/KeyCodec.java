@@ -1,10 +1,10 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.LayoutFormat;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.runtime.internal.LayoutFormat;
 import java.util.Map;
 import java.util.SortedMap;
 

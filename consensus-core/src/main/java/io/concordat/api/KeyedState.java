@@ -1,7 +1,7 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.ReadOnlyState;
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.ReadOnlyState;
 
 /**
  * A state machine's part of the replicated state: an ordered map of bytes. Use it only on the thread that calls the

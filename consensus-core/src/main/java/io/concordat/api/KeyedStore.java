@@ -1,6 +1,6 @@
 package io.concordat.api;
 
-import io.concordat.runtime.internal.BatchedState;
+import io.concordat.api.internal.BatchedState;
 
 /**
  * A durable store whose data is a {@link KeyedState}, so that {@link StateMap} works on it. {@code

@@ -1,6 +1,6 @@
 package io.concordat.api;
 
-import io.concordat.runtime.internal.FailedAfterProgress;
+import io.concordat.api.internal.FailedAfterProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

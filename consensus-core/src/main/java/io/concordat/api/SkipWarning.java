@@ -1,6 +1,6 @@
 package io.concordat.api;
 
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 

@@ -1,10 +1,10 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.ReadableState;
+import io.concordat.api.internal.WatchedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.ReadableState;
-import io.concordat.runtime.internal.WatchedState;
+import io.concordat.text.internal.Logs;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.WatchedState;
+import io.concordat.api.internal.WatchedState.TimerUse;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.WatchedState;
-import io.concordat.runtime.internal.WatchedState.TimerUse;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Consumer;

@@ -5,12 +5,12 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Membership;
+import io.concordat.pacing.internal.LargeStates;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.runtime.internal.Invariant;
-import io.concordat.runtime.internal.LargeStates;
 import java.util.ArrayDeque;
 
 /**

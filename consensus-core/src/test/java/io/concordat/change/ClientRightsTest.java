@@ -7,7 +7,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.ChangeRules;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Settings;
 import java.util.List;
 import org.junit.jupiter.api.Test;

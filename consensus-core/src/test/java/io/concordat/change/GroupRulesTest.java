@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.ChangeRules;
-import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.RestoreFloor;
+import io.concordat.change.internal.parts.GroupLimits;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -2,7 +2,7 @@ package io.concordat.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

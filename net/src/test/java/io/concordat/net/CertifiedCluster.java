@@ -2,6 +2,8 @@ package io.concordat.net;
 
 import io.concordat.config.Limits;
 import io.concordat.net.internal.certificate.TlsCertificates;
+import io.concordat.net.internal.keys.Ed25519Key;
+import io.concordat.net.internal.trust.Security;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientDialer;
 import java.net.InetSocketAddress;

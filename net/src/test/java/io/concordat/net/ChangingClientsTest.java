@@ -9,6 +9,7 @@ import io.concordat.change.internal.EpochUpdate;
 import io.concordat.config.Limits;
 import io.concordat.net.ChangingCluster.Member;
 import io.concordat.net.Recorder.Report;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.ClientDialer;

@@ -16,6 +16,7 @@ import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier;
+import io.concordat.net.internal.keys.Ed25519Key;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.net.Security.PinnedTrust;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
+import io.concordat.net.internal.trust.Security;
+import io.concordat.net.internal.trust.Security.PinnedTrust;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerHello;
 import java.io.IOException;

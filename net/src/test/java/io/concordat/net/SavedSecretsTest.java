@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.net.internal.handshake.GuestRefused;
+import io.concordat.net.internal.handshake.GuestService;
+import io.concordat.net.internal.keys.ClusterSecret;
+import io.concordat.net.internal.keys.Ed25519Key;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.concordat.net;
 import io.concordat.net.internal.certificate.CredentialFiles;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.net.internal.certificate.TlsCertificates.Required;
-import io.concordat.runtime.internal.JdkProviders;
+import io.concordat.platform.internal.JdkProviders;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

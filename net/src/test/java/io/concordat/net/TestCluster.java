@@ -2,9 +2,12 @@ package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
-import io.concordat.net.Security.PinnedTrust;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.net.internal.socket.HostNames;
 import io.concordat.net.internal.socket.SocketKind;
+import io.concordat.net.internal.trust.Security;
+import io.concordat.net.internal.trust.Security.PinnedTrust;
+import io.concordat.net.internal.trust.SettingValues;
 import io.concordat.transport.Frame;
 import java.io.IOException;
 import java.net.BindException;

@@ -1,6 +1,7 @@
 package io.concordat.pbft;
 
 import io.concordat.batch.Batch;
+import io.concordat.pacing.internal.TransitClock;
 import io.concordat.pbft.Certificates.CommitCertificate;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Beat;
@@ -8,7 +9,6 @@ import io.concordat.pbft.PbftMessage.Complaints;
 import io.concordat.pbft.PbftMessage.Decided;
 import io.concordat.pbft.PbftMessage.Fetch;
 import io.concordat.pbft.SlotWindow.Slot;
-import io.concordat.runtime.internal.TransitClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

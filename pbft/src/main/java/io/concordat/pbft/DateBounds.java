@@ -3,7 +3,7 @@ package io.concordat.pbft;
 import io.concordat.batch.Batch;
 import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.Hash;
-import io.concordat.change.internal.DateTolerance;
+import io.concordat.change.internal.settings.DateTolerance;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.protocol.Dates;
 import io.concordat.protocol.Effect;

@@ -1,7 +1,7 @@
 package io.concordat.pbft;
 
 import io.concordat.batch.Bundle;
-import io.concordat.runtime.internal.Allowance;
+import io.concordat.pacing.internal.Allowance;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

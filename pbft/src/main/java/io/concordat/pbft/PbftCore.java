@@ -3,7 +3,7 @@ package io.concordat.pbft;
 import io.concordat.batch.Batch;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Hash;
-import io.concordat.change.internal.DateTolerance;
+import io.concordat.change.internal.settings.DateTolerance;
 import io.concordat.config.Limits;
 import io.concordat.crypto.Signer;
 import io.concordat.pbft.Certificates.Phase;

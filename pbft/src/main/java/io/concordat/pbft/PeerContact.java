@@ -1,8 +1,8 @@
 package io.concordat.pbft;
 
+import io.concordat.pacing.internal.TransitClock;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Vote;
-import io.concordat.runtime.internal.TransitClock;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.concordat.pbft;
 
-import io.concordat.change.internal.CommandLimits;
-import io.concordat.runtime.internal.TransitClock;
+import io.concordat.change.internal.settings.CommandLimits;
+import io.concordat.pacing.internal.TransitClock;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.batch.internal.Work;
 import io.concordat.bytes.Hash;
-import io.concordat.change.internal.UnexecutedCommands;
+import io.concordat.change.internal.settings.UnexecutedCommands;
 import io.concordat.pbft.Certificates.CommitCertificate;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.SlotWindow.Slot;

@@ -1,6 +1,6 @@
 package io.concordat.pbft;
 
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.pbft.Certificates.CheckpointCertificate;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.PreparedCertificate;

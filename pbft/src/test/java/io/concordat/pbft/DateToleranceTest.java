@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Batch;
 import io.concordat.bytes.Hash;
-import io.concordat.change.internal.DateTolerance;
-import io.concordat.change.internal.LocalOverrides;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
+import io.concordat.change.internal.settings.DateTolerance;
+import io.concordat.change.internal.settings.LocalOverrides;
 import io.concordat.config.Settings;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;

@@ -2,7 +2,7 @@ package io.concordat.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.config.Settings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

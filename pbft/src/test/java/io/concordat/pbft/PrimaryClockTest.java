@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
+import io.concordat.pacing.internal.Overlap;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.protocol.ClusterTime;
 import io.concordat.protocol.Event;
-import io.concordat.runtime.internal.Overlap;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

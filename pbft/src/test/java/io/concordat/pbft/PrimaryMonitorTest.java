@@ -2,7 +2,7 @@ package io.concordat.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PrimaryMonitor.Awaited;

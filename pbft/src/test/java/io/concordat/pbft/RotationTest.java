@@ -4,7 +4,7 @@ import static io.concordat.pbft.BusyGroup.NEVER;
 import static io.concordat.pbft.BusyGroup.isProposal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.protocol.Event;

@@ -3,8 +3,8 @@ package io.concordat.pbft;
 import static io.concordat.pbft.BusyGroup.isProposal;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.change.internal.Revisions;
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.parts.Revisions;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.pbft.PbftMessage.Vote;
 import java.util.Map;
 import java.util.Set;

@@ -7,7 +7,7 @@ import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochStart;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.change.internal.UnexecutedCommands;
+import io.concordat.change.internal.settings.UnexecutedCommands;
 import io.concordat.config.Settings;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.TestGroup.Flight;

@@ -1,6 +1,6 @@
 package io.concordat.raft;
 
-import io.concordat.runtime.internal.TransitClock;
+import io.concordat.pacing.internal.TransitClock;
 
 /**
  * What a leader concludes from the work of one follower. Heartbeats travel on a lane of their own, so they say nothing

@@ -2,11 +2,11 @@ package io.concordat.raft;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Hash;
+import io.concordat.pacing.internal.Overlap;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.raft.RaftMessage.Position;
 import io.concordat.raft.RaftMessage.Verdict;
 import io.concordat.runtime.internal.Invariant;
-import io.concordat.runtime.internal.Overlap;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.concordat.raft;
 
-import io.concordat.change.internal.LocalOverrides;
+import io.concordat.change.internal.settings.LocalOverrides;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;

@@ -1,6 +1,7 @@
 package io.concordat.raft;
 
 import io.concordat.config.Membership.Member;
+import io.concordat.pacing.internal.LargeStates;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.LogTail;
@@ -8,7 +9,6 @@ import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.protocol.StepOutput;
 import io.concordat.runtime.internal.Invariant;
-import io.concordat.runtime.internal.LargeStates;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

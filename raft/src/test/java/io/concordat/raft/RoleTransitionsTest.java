@@ -3,7 +3,7 @@ package io.concordat.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.EpochTerms;

@@ -2,8 +2,10 @@ package io.concordat.storage;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.log.disk.SnapshotFolder;
-import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.platform.internal.PortableFiles;
 import io.concordat.runtime.internal.Uninterruptibly;
+import io.concordat.storage.internal.files.DurableFiles;
+import io.concordat.storage.internal.files.Volume;
 import io.concordat.storage.internal.legacy.FormatOneText;
 import java.io.IOException;
 import java.io.SyncFailedException;

@@ -1,6 +1,7 @@
 package io.concordat.storage;
 
 import io.concordat.storage.internal.FileLog;
+import io.concordat.storage.internal.files.Volume;
 import io.concordat.storage.internal.segments.SegmentStore;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.concordat.storage;
 
-import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.internal.FolderSize;
 import io.concordat.storage.internal.store.RocksVersions;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

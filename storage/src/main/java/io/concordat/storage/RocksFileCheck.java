@@ -3,6 +3,7 @@ package io.concordat.storage;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.log.RecordFormat;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

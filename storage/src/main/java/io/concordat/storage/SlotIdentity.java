@@ -1,6 +1,7 @@
 package io.concordat.storage;
 
 import io.concordat.engine.internal.log.disk.SlotFile;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -14,6 +14,7 @@ import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.storage.DataDirectory.Identity;
 import io.concordat.storage.OfflineVerify.Mismatch;
 import io.concordat.storage.OfflineVerify.Verification;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.runtime.internal.Uninterruptibly;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.error.ErrorCode;
-import io.concordat.runtime.internal.NativeCache;
+import io.concordat.platform.internal.NativeCache;
+import io.concordat.storage.internal.files.NativeLibrary;
+import io.concordat.storage.internal.files.Volume;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

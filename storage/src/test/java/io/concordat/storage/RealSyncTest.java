@@ -8,6 +8,7 @@ import io.concordat.engine.internal.log.disk.Completion;
 import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
 import io.concordat.engine.internal.log.disk.SlotFile;
 import io.concordat.storage.RocksStore.RocksTuning;
+import io.concordat.storage.internal.files.NativeLibrary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -10,6 +10,7 @@ import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.storage.OfflineVerify.Mismatch;
 import io.concordat.storage.OfflineVerify.Verification;
+import io.concordat.storage.internal.files.Volume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -17,6 +17,7 @@ import io.concordat.engine.internal.state.snapshot.SnapshotWriter.WriteJob;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.storage.OfflineVerify.Mismatch;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -11,6 +11,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.LogWrite.HardState;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.ProtocolStart.Recovery;
+import io.concordat.storage.internal.files.Volume;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.Ran;
 import io.concordat.node.internal.json.Json;
-import io.concordat.storage.Volume;
+import io.concordat.storage.internal.files.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.Concordat;
 import io.concordat.api.Node;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.client.MemberAddress;
 import io.concordat.config.Settings;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NewMember;
 import io.concordat.files.NodeFile;
-import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;

@@ -2,7 +2,7 @@ package io.concordat.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.cli.Ran;
 import io.concordat.node.Founding;
 import java.nio.file.Path;

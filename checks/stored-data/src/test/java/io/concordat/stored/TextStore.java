@@ -3,7 +3,7 @@ package io.concordat.stored;
 import io.concordat.api.DurableStore;
 import io.concordat.api.StoreDigest;
 import io.concordat.bytes.Bytes;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.cli.Ran;
 import io.concordat.node.ClusterRecovery;
 import io.concordat.node.RocksDbStore;
-import io.concordat.storage.Volume;
+import io.concordat.storage.internal.files.Volume;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.concordat.cli.backup;
 
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.ClientOptions;
 import io.concordat.cli.internal.PathArguments;
+import io.concordat.cli.internal.ResultCommand;
 import io.concordat.cli.internal.Warnings;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;

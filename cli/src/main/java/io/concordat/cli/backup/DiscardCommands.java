@@ -1,8 +1,8 @@
 package io.concordat.cli.backup;
 
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.Confirmation;
+import io.concordat.cli.internal.Output;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
@@ -10,7 +10,7 @@ import io.concordat.files.NodeFile;
 import io.concordat.node.internal.directory.Leftovers;
 import io.concordat.node.internal.founding.FounderDirectory;
 import io.concordat.node.internal.json.Json;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.concordat.cli.backup;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.Output;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.HostAddress;

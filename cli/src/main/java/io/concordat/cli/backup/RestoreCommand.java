@@ -1,9 +1,9 @@
 package io.concordat.cli.backup;
 
-import io.concordat.cli.GroupSize;
-import io.concordat.cli.Output;
-import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.GroupSize;
+import io.concordat.cli.internal.Output;
 import io.concordat.cli.internal.PathArguments;
+import io.concordat.cli.internal.ResultCommand;
 import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.cli.internal.Warnings;
 import io.concordat.files.ClusterFile;

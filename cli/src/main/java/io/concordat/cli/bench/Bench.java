@@ -2,8 +2,8 @@ package io.concordat.cli.bench;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.concordat.change.Roster;
-import io.concordat.cli.ClientOptions;
 import io.concordat.cli.bench.LoadGenerator.Meter;
+import io.concordat.cli.internal.ClientOptions;
 import io.concordat.node.internal.json.Json;
 import io.concordat.remote.internal.connection.ClusterConnection;
 import io.concordat.transport.wire.ClientWire.StatusReply;

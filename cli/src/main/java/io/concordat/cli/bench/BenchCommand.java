@@ -1,9 +1,9 @@
 package io.concordat.cli.bench;
 
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
-import io.concordat.cli.ResultCommand.ClientCommand;
 import io.concordat.cli.bench.Bench.BenchPlan;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.Output;
+import io.concordat.cli.internal.ResultCommand.ClientCommand;
 import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;

@@ -1,9 +1,9 @@
 package io.concordat.cli.bench;
 
 import io.concordat.change.Roster;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
 import io.concordat.cli.bench.Bench.BenchPlan;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.json.Json;

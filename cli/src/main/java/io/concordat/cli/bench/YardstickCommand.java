@@ -1,8 +1,8 @@
 package io.concordat.cli.bench;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.ResultCommand;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.files.FileErrors;

@@ -2,7 +2,7 @@ package io.concordat.cli.change;
 
 import io.concordat.change.ClusterMember;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.client.MemberAddress;
 import io.concordat.files.HostAddress;
 import java.util.List;

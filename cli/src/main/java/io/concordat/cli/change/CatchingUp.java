@@ -2,7 +2,7 @@ package io.concordat.cli.change;
 
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.SlowOpening;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.Output;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.client.ClientException;
 import io.concordat.client.MemberProgress;

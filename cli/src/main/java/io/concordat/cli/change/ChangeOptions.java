@@ -1,12 +1,12 @@
 package io.concordat.cli.change;
 
-import io.concordat.approval.internal.ApprovalRules;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.ApprovalRules;
 import io.concordat.change.internal.SlowOpening;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.Output;
 import io.concordat.client.ClientException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;

@@ -2,7 +2,7 @@ package io.concordat.cli.change;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.remote.ConcordatAdmin;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,6 +1,6 @@
 package io.concordat.cli.change;
 
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.Output;
 import io.concordat.config.Settings;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;

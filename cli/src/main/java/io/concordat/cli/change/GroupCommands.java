@@ -2,10 +2,10 @@ package io.concordat.cli.change;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.Confirmation;
+import io.concordat.cli.internal.Output;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.node.internal.json.Json;

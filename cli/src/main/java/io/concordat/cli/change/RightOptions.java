@@ -1,7 +1,7 @@
 package io.concordat.cli.change;
 
 import io.concordat.change.Right;
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.remote.ConcordatAdmin;
 import java.util.ArrayList;
 import java.util.Comparator;

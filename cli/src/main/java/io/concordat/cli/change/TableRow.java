@@ -1,6 +1,6 @@
 package io.concordat.cli.change;
 
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import java.util.regex.Pattern;
 
 /**

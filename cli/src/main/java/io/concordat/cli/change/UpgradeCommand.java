@@ -3,7 +3,7 @@ package io.concordat.cli.change;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.UpgradeRisks;
 import io.concordat.change.internal.VersionOrder;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.Output;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.cli.internal.Warnings;
 import io.concordat.client.ClientException;

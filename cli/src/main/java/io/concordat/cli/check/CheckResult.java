@@ -1,6 +1,6 @@
 package io.concordat.cli.check;
 
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.Output;
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.check.Explanation;

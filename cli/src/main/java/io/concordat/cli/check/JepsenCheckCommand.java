@@ -1,9 +1,9 @@
 package io.concordat.cli.check;
 
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
-import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.Output;
 import io.concordat.cli.internal.PathArguments;
+import io.concordat.cli.internal.ResultCommand;
 import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigRefused;
@@ -21,8 +21,8 @@ import io.concordat.jepsen.check.SearchBudget;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.HistoryFile;
 import io.concordat.jepsen.history.Recording;
-import io.concordat.jepsen.model.Models;
 import io.concordat.jepsen.model.internal.IsolationLevel;
+import io.concordat.jepsen.model.internal.Models;
 import io.concordat.jepsen.model.internal.RegisterModels.Register;
 import java.io.IOException;
 import java.io.InterruptedIOException;

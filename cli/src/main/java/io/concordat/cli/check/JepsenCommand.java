@@ -1,11 +1,11 @@
 package io.concordat.cli.check;
 
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.GroupSize;
-import io.concordat.cli.Output;
-import io.concordat.cli.ProtocolName;
-import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.GroupSize;
+import io.concordat.cli.internal.Output;
+import io.concordat.cli.internal.ProtocolName;
+import io.concordat.cli.internal.ResultCommand;
 import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;

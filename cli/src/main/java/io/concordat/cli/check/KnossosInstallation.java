@@ -1,6 +1,6 @@
 package io.concordat.cli.check;
 
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.FileErrors;
 import io.concordat.jepsen.history.internal.SafeText;

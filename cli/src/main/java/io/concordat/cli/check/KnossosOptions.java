@@ -1,7 +1,7 @@
 package io.concordat.cli.check;
 
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.Output;
 import io.concordat.jepsen.check.Knossos;
 import io.concordat.jepsen.check.Knossos.KnossosMissingException;
 import java.util.ArrayList;

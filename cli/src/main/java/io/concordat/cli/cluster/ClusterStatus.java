@@ -1,13 +1,13 @@
 package io.concordat.cli.cluster;
 
+import io.concordat.api.internal.StatusConditions;
 import io.concordat.bytes.Bytes;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.client.internal.StatePoint;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.remote.internal.connection.ClusterConnection;
-import io.concordat.runtime.internal.StatusConditions;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.concordat.cli.cluster;
 
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.GroupSize;
-import io.concordat.cli.Output;
-import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.GroupSize;
+import io.concordat.cli.internal.Output;
+import io.concordat.cli.internal.ResultCommand;
 import io.concordat.client.ClientSession;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -20,7 +20,7 @@ import io.concordat.services.counter.CounterClient;
 import io.concordat.services.lock.HeldLock;
 import io.concordat.services.lock.LockClient;
 import io.concordat.services.lock.LockOptions;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.concordat.cli.cluster;
 
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.GroupOptions;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.GroupOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

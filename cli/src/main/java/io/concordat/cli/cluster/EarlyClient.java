@@ -3,7 +3,7 @@ package io.concordat.cli.cluster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.node.internal.launch.NodeProcesses;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,15 +1,15 @@
 package io.concordat.cli.cluster;
 
 import io.concordat.api.Condition;
+import io.concordat.api.internal.StatusConditions;
 import io.concordat.change.internal.MemberNames;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.json.Json;
 import io.concordat.remote.internal.Protocols;
 import io.concordat.remote.internal.connection.ClusterConnection;
-import io.concordat.runtime.internal.StatusConditions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

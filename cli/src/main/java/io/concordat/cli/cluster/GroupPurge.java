@@ -4,7 +4,7 @@ import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.PurgeReport;
 import io.concordat.change.internal.PurgeState;
 import io.concordat.change.internal.Release;
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;

@@ -1,8 +1,8 @@
 package io.concordat.cli.cluster;
 
-import io.concordat.cli.GroupSize;
-import io.concordat.cli.Output;
-import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.GroupSize;
+import io.concordat.cli.internal.Output;
+import io.concordat.cli.internal.ResultCommand;
 import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.files.ClusterFile;
 import io.concordat.node.ClusterInit;

@@ -1,6 +1,6 @@
 package io.concordat.cli.cluster;
 
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.concordat.cli.cluster;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.cli.ClientOptions;
+import io.concordat.cli.internal.ClientOptions;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;

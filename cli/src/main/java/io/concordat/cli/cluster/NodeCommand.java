@@ -1,11 +1,11 @@
 package io.concordat.cli.cluster;
 
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
-import io.concordat.cli.ResultCommand;
 import io.concordat.cli.change.JoinCommand;
 import io.concordat.cli.internal.Arguments;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.Output;
 import io.concordat.cli.internal.PathArguments;
+import io.concordat.cli.internal.ResultCommand;
 import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.StartRefused;

@@ -1,6 +1,6 @@
 package io.concordat.cli.cluster;
 
-import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.ResultCommand;
 import io.concordat.files.ConfigRefused;
 import io.concordat.node.Founding;
 import io.concordat.node.internal.json.Json;

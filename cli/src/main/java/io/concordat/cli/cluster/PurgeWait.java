@@ -2,7 +2,7 @@ package io.concordat.cli.cluster;
 
 import io.concordat.change.internal.PurgeReport;
 import io.concordat.change.internal.PurgeState;
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.error.ErrorCode;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.concordat.cli.cluster;
 
 import io.concordat.api.Outcome;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.Output;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.EpochsFile;

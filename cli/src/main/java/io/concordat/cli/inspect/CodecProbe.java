@@ -3,10 +3,10 @@ package io.concordat.cli.inspect;
 import io.concordat.api.Codec;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
+import io.concordat.api.internal.ScopedView.ScopedState;
+import io.concordat.api.internal.WatchedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.state.MerkleState;
-import io.concordat.runtime.internal.ScopedView.ScopedState;
-import io.concordat.runtime.internal.WatchedState;
 import java.util.Map;
 
 /** A state that is thrown away. A machine opens on it, and so reveals the codecs of its maps. */

@@ -2,7 +2,7 @@ package io.concordat.cli.inspect;
 
 import io.concordat.batch.Batch;
 import io.concordat.bytes.Bytes;
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.search.SearchTerm;
 import io.concordat.cli.internal.search.TimeArgument;
 import io.concordat.node.internal.restore.HistoryLog;

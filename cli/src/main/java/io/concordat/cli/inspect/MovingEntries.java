@@ -4,7 +4,7 @@ import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.state.store.StoreEntries;
-import io.concordat.runtime.internal.DiskMove;
+import io.concordat.machine.internal.DiskMove;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.concordat.cli.inspect;
 
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.Output;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.cli.internal.ProgressLine;
 import io.concordat.node.internal.json.Json;

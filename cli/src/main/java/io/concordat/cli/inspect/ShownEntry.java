@@ -1,13 +1,13 @@
 package io.concordat.cli.inspect;
 
+import io.concordat.api.internal.PartyMessageKey;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.etcd.internal.state.StoredEvent;
 import io.concordat.node.internal.json.Json;
-import io.concordat.runtime.internal.PartyMessageKey;
 import io.concordat.services.Services;
-import io.concordat.services.internal.legacy.FirstRevisionLockRecords;
+import io.concordat.services.internal.legacy.formats.FirstRevisionLockRecords;
 import io.concordat.services.limiter.RateLimit;
 import io.concordat.services.limiter.state.UsageFormat;
 import io.concordat.services.lock.LockMessages.LockNeed;

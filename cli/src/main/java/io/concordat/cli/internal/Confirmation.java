@@ -1,6 +1,5 @@
 package io.concordat.cli.internal;
 
-import io.concordat.cli.Output;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,7 +1,6 @@
 package io.concordat.cli.internal;
 
-import io.concordat.cli.Output;
-import io.concordat.runtime.internal.InvisibleEnds;
+import io.concordat.text.internal.InvisibleEnds;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

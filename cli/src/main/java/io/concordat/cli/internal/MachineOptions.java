@@ -2,9 +2,8 @@ package io.concordat.cli.internal;
 
 import io.concordat.api.KeyedStore;
 import io.concordat.api.StateMachine;
-import io.concordat.change.internal.MachineOfType;
-import io.concordat.change.internal.MachineVersions;
-import io.concordat.cli.CommandFailed;
+import io.concordat.machine.internal.MachineOfType;
+import io.concordat.machine.internal.MachineVersions;
 import io.concordat.node.RocksDbStore;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;

@@ -3,7 +3,6 @@ package io.concordat.cli.internal;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.MemberNames;
-import io.concordat.cli.Output;
 import io.concordat.files.ConfigRefused;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.concordat.cli.internal;
 
-import io.concordat.runtime.internal.ControlCharacters;
+import io.concordat.text.internal.ControlCharacters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;

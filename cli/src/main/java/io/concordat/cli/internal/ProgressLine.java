@@ -1,6 +1,5 @@
 package io.concordat.cli.internal;
 
-import io.concordat.cli.Output;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;

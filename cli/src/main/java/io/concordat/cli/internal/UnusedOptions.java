@@ -1,6 +1,5 @@
 package io.concordat.cli.internal;
 
-import io.concordat.cli.Output;
 import io.concordat.files.ClusterFile;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package io.concordat.cli.internal;
 
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
 import io.concordat.client.ClusterChanges;
 import io.concordat.client.CodeVersion;
 import io.concordat.client.NodeVersions;

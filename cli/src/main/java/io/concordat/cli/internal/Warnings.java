@@ -1,6 +1,5 @@
 package io.concordat.cli.internal;
 
-import io.concordat.cli.Output;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.concordat.cli.lock;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.client.ClientSession;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.session.SessionListener;

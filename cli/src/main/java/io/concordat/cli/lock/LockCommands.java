@@ -1,9 +1,9 @@
 package io.concordat.cli.lock;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.Output;
 import io.concordat.cli.proof.WriteOptions;
 import io.concordat.client.ClientSession;
 import io.concordat.client.internal.change.Administration;

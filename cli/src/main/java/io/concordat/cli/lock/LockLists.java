@@ -1,8 +1,8 @@
 package io.concordat.cli.lock;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.Output;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.node.internal.json.Json;
 import io.concordat.remote.internal.connection.ClusterConnection;

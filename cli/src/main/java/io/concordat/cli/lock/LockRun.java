@@ -1,13 +1,13 @@
 package io.concordat.cli.lock;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.Rotation;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
-import io.concordat.cli.ResultCommand.ClientCommand;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.cli.internal.Arguments;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.DoubtfulArguments;
+import io.concordat.cli.internal.Output;
+import io.concordat.cli.internal.ResultCommand.ClientCommand;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
 import io.concordat.remote.internal.connection.ClusterConnection;

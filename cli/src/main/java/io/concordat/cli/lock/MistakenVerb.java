@@ -1,8 +1,8 @@
 package io.concordat.cli.lock;
 
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.Confirmation;
+import io.concordat.cli.internal.Output;
 import io.concordat.files.EditDistance;
 import java.io.IOException;
 import java.util.Arrays;

@@ -1,15 +1,15 @@
 package io.concordat.cli.lock;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
 import io.concordat.cli.internal.Arguments;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.Output;
 import io.concordat.client.ClientSession;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.files.FileErrors;
-import io.concordat.net.SecretFile;
-import io.concordat.runtime.internal.Owner;
-import io.concordat.storage.Volume;
+import io.concordat.net.internal.keys.SecretFile;
+import io.concordat.platform.internal.Owner;
+import io.concordat.storage.internal.files.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.concordat.cli.proof;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.TrustedEpochs;
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.proof.Unproved.Part;
 import io.concordat.engine.internal.state.snapshot.Manifest;
 import io.concordat.error.ErrorCode;

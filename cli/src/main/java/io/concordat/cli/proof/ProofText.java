@@ -1,6 +1,6 @@
 package io.concordat.cli.proof;
 
-import io.concordat.runtime.internal.MailedText;
+import io.concordat.text.internal.MailedText;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

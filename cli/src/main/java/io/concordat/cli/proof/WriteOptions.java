@@ -2,9 +2,9 @@ package io.concordat.cli.proof;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.Output;
 import io.concordat.cli.internal.PathArguments;
 import io.concordat.client.internal.group.Proofs;
 import io.concordat.error.ErrorCode;

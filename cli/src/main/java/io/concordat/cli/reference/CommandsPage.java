@@ -1,6 +1,6 @@
 package io.concordat.cli.reference;
 
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.Output;
 import io.concordat.error.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.concordat.cli.reference;
 
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.ResultCommand;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.json.Json;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.concordat.cli.services;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.DoubtfulArguments;
 import io.concordat.cli.internal.MemberArgument;
+import io.concordat.cli.internal.Output;
 import io.concordat.cli.proof.WriteOptions;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.json.Json;

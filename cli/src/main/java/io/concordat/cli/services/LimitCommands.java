@@ -1,10 +1,10 @@
 package io.concordat.cli.services;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.cli.ClientOptions;
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.Output;
+import io.concordat.cli.internal.ClientOptions;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.DoubtfulArguments;
+import io.concordat.cli.internal.Output;
 import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.json.Json;

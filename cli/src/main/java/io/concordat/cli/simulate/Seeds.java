@@ -1,6 +1,6 @@
 package io.concordat.cli.simulate;
 
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;

@@ -1,9 +1,9 @@
 package io.concordat.cli.simulate;
 
-import io.concordat.cli.CommandFailed;
-import io.concordat.cli.GroupSize;
-import io.concordat.cli.Output;
-import io.concordat.cli.ResultCommand;
+import io.concordat.cli.internal.CommandFailed;
+import io.concordat.cli.internal.GroupSize;
+import io.concordat.cli.internal.Output;
+import io.concordat.cli.internal.ResultCommand;
 import io.concordat.cli.internal.UnusedOptions;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;

@@ -3,7 +3,7 @@ package io.concordat.cli.bench;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.node.internal.json.Json;
 import org.junit.jupiter.api.Test;
 

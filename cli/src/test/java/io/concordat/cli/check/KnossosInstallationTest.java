@@ -3,7 +3,7 @@ package io.concordat.cli.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

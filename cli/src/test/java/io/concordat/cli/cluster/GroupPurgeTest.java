@@ -13,7 +13,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.internal.connection.ClusterConnection;
-import io.concordat.storage.Volume;
+import io.concordat.storage.internal.files.Volume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

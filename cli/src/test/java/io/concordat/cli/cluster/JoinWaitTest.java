@@ -3,7 +3,7 @@ package io.concordat.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;

@@ -22,10 +22,15 @@ import io.concordat.bytes.internal.Protobuf;
 import io.concordat.cli.gates.fixture.raft.CleanProtocol;
 import io.concordat.cli.gates.fixture.raft.ImpureProtocol;
 import io.concordat.cli.gates.fixture.storage.Wall;
+import io.concordat.engine.internal.change.group.GroupHost;
+import io.concordat.engine.internal.execution.apply.Applier;
+import io.concordat.engine.internal.host.HostedGroups;
+import io.concordat.engine.internal.host.ReplicaHost;
+import io.concordat.engine.internal.order.replica.Replica;
 import io.concordat.net.internal.text.SavedText;
-import io.concordat.runtime.internal.ControlCharacters;
-import io.concordat.runtime.internal.LibraryJar;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.platform.internal.LibraryJar;
+import io.concordat.text.internal.ControlCharacters;
+import io.concordat.text.internal.Logs;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -106,9 +111,19 @@ class ArchitectureTest {
         assertThat(violations).isEmpty();
     }
 
+    /** Any other class of the engine names the parts that it needs. */
     @Test
-    void internalPackagesUseOnlyWhatIsBelowThem() {
-        assertThat(PackageOrder.violations(ours, PackageOrder.TOP_DOWN)).isEmpty();
+    void onlyTheClassesThatWireANodeAGroupOrAReplicaSeeAllParts() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("..host.wiring")
+                .and()
+                .doNotBelongToAnyOf(
+                        ReplicaHost.class, HostedGroups.class, GroupHost.class, Replica.class, Applier.class)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("..host.wiring")
+                .check(ours);
     }
 
     /** {@link LibraryJar} prints only the names of jars, on several lines. */
@@ -121,13 +136,6 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .belongToAnyOf(LoggerFactory.class)
                 .check(ours);
-    }
-
-    @Test
-    void aPackageThatUsesOneAboveItIsCaught() {
-        assertThat(PackageOrder.violations(ours, Map.of("net", "frame peer")))
-                .anyMatch(found -> found.matches(".*PeerLink.* uses .*frame.OutboundQueue"))
-                .contains("io.concordat.net.internal.trust has no place in the order");
     }
 
     @Test

@@ -27,10 +27,9 @@ class ExportsTest {
     private static final Pattern OUR_TYPE = Pattern.compile("io\\.concordat[a-z.]*\\.[A-Z]\\w*");
 
     private static final List<String> EXCEPTIONS = List.of(
-            // Service loaders, Spring or a launcher name them.
+            // Service loaders or a launcher name them.
             "NodeProvider",
             "etcd.EtcdProvider",
-            "spring.ConcordatAutoConfiguration",
             "jepsen.nemesis.ByzantineNode",
             // The Javadoc of DurableStore recommends them.
             "api.StoreDigest",
@@ -38,7 +37,6 @@ class ExportsTest {
             // Only the manual of 0.14 names it.
             "client.ClientSession",
             // Other packages need them, and they need what their own package hides.
-            "change.ConfigurationDifference",
             "jepsen.check.Knossos",
             "jepsen.check.SearchAlgorithm",
             "jepsen.history.EdnReader",

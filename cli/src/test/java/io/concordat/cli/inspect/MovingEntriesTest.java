@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.state.store.StoreEntries;
-import io.concordat.runtime.internal.DiskMove;
+import io.concordat.machine.internal.DiskMove;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.NamesInSettings;
-import io.concordat.change.internal.ReplaySettings;
+import io.concordat.change.internal.settings.ReplaySettings;
 import io.concordat.config.Settings;
 import java.util.List;
 import java.util.Map;

@@ -18,7 +18,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.Release;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.cli.Ran;
 import io.concordat.error.StartRefused;
 import io.concordat.node.internal.process.PortAllocator;

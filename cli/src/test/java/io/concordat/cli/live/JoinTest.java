@@ -12,7 +12,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.node.JoinToken;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
-import io.concordat.storage.Volume;
+import io.concordat.storage.internal.files.Volume;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

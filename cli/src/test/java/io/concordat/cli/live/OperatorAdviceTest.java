@@ -16,7 +16,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.cli.Ran;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.ClusterRecovery;

@@ -12,7 +12,7 @@ import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
 import io.concordat.files.NodeFile;
-import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.node.internal.json.Json;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.remote.ConcordatAdmin;

@@ -16,7 +16,7 @@ import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.NewMember;
-import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.protocol.LogWrite.RecordKind;

@@ -3,8 +3,8 @@ package io.concordat.cli.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.cli.Ran;
-import io.concordat.runtime.internal.NativeCache;
-import io.concordat.storage.DurableFiles;
+import io.concordat.platform.internal.NativeCache;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.concordat.cli.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.net.SecretFile;
+import io.concordat.net.internal.keys.SecretFile;
 import io.concordat.node.internal.process.PortAllocator;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -7,6 +7,8 @@ import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.ApprovalRules;
+import io.concordat.change.internal.parts.Threshold;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;

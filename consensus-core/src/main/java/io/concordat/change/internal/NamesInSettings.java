@@ -1,6 +1,7 @@
 package io.concordat.change.internal;
 
 import io.concordat.change.ClusterMember;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.config.Settings;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
-import io.concordat.memory.internal.MemoryReport;
+import io.concordat.change.internal.parts.Abilities;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

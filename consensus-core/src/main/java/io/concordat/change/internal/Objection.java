@@ -4,6 +4,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.parts.Abilities;
 
 /**
  * A member has seen a version of a group's machine do something that a later engine revision refuses. That is always a

@@ -1,6 +1,8 @@
 package io.concordat.change.internal;
 
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.parts.GroupRegistry;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Settings;
 
 /**

@@ -4,6 +4,8 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.parts.GroupLimits;
+import io.concordat.change.internal.parts.Revisions;
 import java.util.List;
 
 /**

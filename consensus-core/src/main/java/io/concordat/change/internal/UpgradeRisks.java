@@ -1,6 +1,7 @@
 package io.concordat.change.internal;
 
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.parts.Revisions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

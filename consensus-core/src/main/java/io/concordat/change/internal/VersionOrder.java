@@ -2,7 +2,7 @@ package io.concordat.change.internal;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
-import io.concordat.runtime.internal.MachineOnDisk;
+import io.concordat.machine.internal.MachineOnDisk;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;

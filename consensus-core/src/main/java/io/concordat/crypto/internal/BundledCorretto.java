@@ -1,6 +1,6 @@
 package io.concordat.crypto.internal;
 
-import io.concordat.runtime.internal.NativeCache;
+import io.concordat.platform.internal.NativeCache;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.concordat.crypto.internal;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.JdkProviders;
+import io.concordat.platform.internal.JdkProviders;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.Provider;

@@ -1,8 +1,8 @@
 package io.concordat.crypto.internal;
 
-import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.NativeCache;
+import io.concordat.platform.internal.NativeCache;
 import io.concordat.runtime.internal.OwnedThreads;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Path;

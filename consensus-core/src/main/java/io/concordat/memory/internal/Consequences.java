@@ -7,9 +7,9 @@ import static io.concordat.memory.internal.MemorySetting.overlaid;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
-import io.concordat.change.internal.CommandLimits;
-import io.concordat.change.internal.EtcdQuota;
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.parts.GroupLimits;
+import io.concordat.change.internal.settings.CommandLimits;
+import io.concordat.change.internal.settings.EtcdQuota;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.ByteSizes;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static io.concordat.memory.internal.MemorySetting.QUEUES;
 import static io.concordat.memory.internal.MemorySetting.STATE;
 
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.parts.GroupLimits;
 import io.concordat.config.Settings;
 
 /** The heap that the agreed limits of so many groups take when clients fill them all. */

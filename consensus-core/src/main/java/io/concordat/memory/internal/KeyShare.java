@@ -6,8 +6,8 @@ import static io.concordat.memory.internal.MemorySetting.STATE;
 import static io.concordat.memory.internal.MemorySetting.overlaid;
 
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.StateOwners;
+import io.concordat.change.internal.parts.GroupLimits;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.ByteSizes;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.concordat.memory.internal;
 
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 
 /** The one logger for the consequences of plans. The command line shows its lines as notes. */
 public final class LimitLog {

@@ -1,7 +1,7 @@
 package io.concordat.memory.internal;
 
-import io.concordat.change.internal.CommandLimits;
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.parts.GroupLimits;
+import io.concordat.change.internal.settings.CommandLimits;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import java.util.List;

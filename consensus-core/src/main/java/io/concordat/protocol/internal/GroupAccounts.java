@@ -1,10 +1,10 @@
 package io.concordat.protocol.internal;
 
 import io.concordat.config.Limits;
+import io.concordat.pacing.internal.Allowance;
+import io.concordat.pacing.internal.PeerAccount;
+import io.concordat.pacing.internal.PeerMemory;
 import io.concordat.protocol.PeerAccounts;
-import io.concordat.runtime.internal.Allowance;
-import io.concordat.runtime.internal.PeerAccount;
-import io.concordat.runtime.internal.PeerMemory;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;

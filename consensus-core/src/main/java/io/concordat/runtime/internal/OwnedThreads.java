@@ -1,5 +1,8 @@
 package io.concordat.runtime.internal;
 
+import io.concordat.platform.internal.Providers;
+import io.concordat.text.internal.ControlCharacters;
+import io.concordat.text.internal.Logs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

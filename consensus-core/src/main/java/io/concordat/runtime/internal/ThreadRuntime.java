@@ -5,6 +5,7 @@ import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.text.internal.Logs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

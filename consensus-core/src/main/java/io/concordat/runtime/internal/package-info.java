@@ -1,4 +1,4 @@
-/** What the modules need of their surroundings: threads, files, class loaders, versions of libraries and saved text. */
+/** Threads, loops and futures. */
 @NullMarked
 package io.concordat.runtime.internal;
 

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.ApprovalRules;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Invitation;

@@ -2,11 +2,11 @@ package io.concordat.change.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.approval.internal.ConfigurationDifference;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
-import io.concordat.change.ConfigurationDifference;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Right;
 import io.concordat.change.Roster;

@@ -2,6 +2,7 @@ package io.concordat.change.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.config.Settings;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,6 @@ package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.check.SearchAlgorithm.Decider;
-import io.concordat.jepsen.check.internal.BroadcastDecider;
-import io.concordat.jepsen.check.internal.TransactionDecider;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.model.Model;
 import io.concordat.jepsen.model.internal.RelaxedModel;
@@ -36,7 +34,7 @@ public final class Checker {
             new BankDecider(),
             new BroadcastDecider());
     private final SearchAlgorithm frontier = new FrontierSearch();
-    private final List<SearchAlgorithm> engines = List.of(frontier, new TreeSearch());
+    private final List<SearchAlgorithm> engines = List.of(frontier, new DepthFirstSearch());
 
     private Checker() {}
 

@@ -2,7 +2,6 @@ package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.check.SearchAlgorithm.Decider;
 import io.concordat.jepsen.check.internal.Anomaly;
-import io.concordat.jepsen.check.internal.ExplainingDecider;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.Operation.Interval;
 import io.concordat.jepsen.model.internal.LockModels.OwnedMutex;

@@ -1,7 +1,6 @@
 package io.concordat.jepsen.check;
 
 import io.concordat.jepsen.check.internal.Anomaly;
-import io.concordat.jepsen.check.internal.ExplainingDecider;
 import io.concordat.jepsen.history.Operation;
 import io.concordat.jepsen.history.internal.Edn;
 import io.concordat.jepsen.history.internal.SafeText;

@@ -81,7 +81,7 @@ public record Window<S>(List<Problem<S>> entries, Operation culprit, String conf
 
     private static <S> Window<S> confirmed(
             Problem<S> problem, List<Problem<S>> entries, Operation failed, Operation latest, SearchBudget budget) {
-        SearchAlgorithm second = new TreeSearch();
+        SearchAlgorithm second = new DepthFirstSearch();
         int[] ends = problem.operations().stream()
                 .filter(o -> o.returned() >= failed.returned() && o.called() <= latest.returned())
                 .mapToInt(Operation::returned)

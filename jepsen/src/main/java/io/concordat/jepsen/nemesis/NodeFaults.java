@@ -7,7 +7,7 @@ import io.concordat.jepsen.nemesis.Nemesis.Fault;
 import io.concordat.jepsen.nemesis.Nemesis.Healing;
 import io.concordat.jepsen.nemesis.Nemesis.Injection;
 import io.concordat.jepsen.nemesis.NemesisContext.NodeChoice;
-import io.concordat.storage.DataFiles;
+import io.concordat.storage.internal.files.DataFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

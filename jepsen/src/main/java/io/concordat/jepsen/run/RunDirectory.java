@@ -5,7 +5,7 @@ import io.concordat.jepsen.history.internal.Edn;
 import io.concordat.jepsen.history.internal.Edn.Keyword;
 import io.concordat.jepsen.model.Model;
 import io.concordat.node.internal.json.Json;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;

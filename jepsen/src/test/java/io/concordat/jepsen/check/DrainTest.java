@@ -65,8 +65,8 @@ class DrainTest {
 
     private static <S> boolean agree(Problem<S> problem, String log) {
         Verdict expected = new BruteForce().decide(problem, budget());
-        List<Verdict> found = new ArrayList<>(
-                List.of(new FrontierSearch().decide(problem, budget()), new TreeSearch().decide(problem, budget())));
+        List<Verdict> found = new ArrayList<>(List.of(
+                new FrontierSearch().decide(problem, budget()), new DepthFirstSearch().decide(problem, budget())));
         new QueueDecider().decide(problem, budget()).ifPresent(found::add);
         for (Verdict verdict : found) {
             assertThat(verdict).as(log).hasSameClassAs(expected);

@@ -25,7 +25,7 @@ class EnginesAgreeTest {
     private static final int HISTORIES = Integer.getInteger("concordat.fuzz", 12_000);
     private static final long SEED = Long.getLong("concordat.fuzz.seed", 1);
     private static final int MAX_OPERATIONS = 8;
-    private static final List<SearchAlgorithm> ENGINES = List.of(new FrontierSearch(), new TreeSearch());
+    private static final List<SearchAlgorithm> ENGINES = List.of(new FrontierSearch(), new DepthFirstSearch());
     private static final List<Decider> DECIDERS = Checker.standard().deciders();
     /** These name the operation at fault, although it may take a later read to prove the fault. */
     private static final List<String> LOOK_AHEAD = List.of("dependencies", "bank-totals");

@@ -7,7 +7,7 @@ import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
 import io.concordat.jepsen.history.HistoryFile;
-import io.concordat.jepsen.model.Models;
+import io.concordat.jepsen.model.internal.Models;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.concurrent.TimeUnit;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.jepsen.check.Checker.Judgement;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.check.internal.Anomaly;
-import io.concordat.jepsen.check.internal.TransactionDecider;
 import io.concordat.jepsen.history.History;
 import io.concordat.jepsen.history.History.Notation;
 import io.concordat.jepsen.history.HistoryBuilder;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.jepsen.check.Interpretation;
 import io.concordat.jepsen.history.History.MalformedHistoryException;
-import io.concordat.jepsen.model.Models;
+import io.concordat.jepsen.model.internal.Models;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
@@ -15,8 +14,9 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.Objection;
 import io.concordat.change.internal.Release;
-import io.concordat.change.internal.Revisions;
 import io.concordat.change.internal.Succession;
+import io.concordat.change.internal.parts.Revisions;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.survey.Survey;

@@ -3,9 +3,9 @@ package io.concordat.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.change.EnrolledClient;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.client.internal.change.ChangeRequests;
 import java.time.Duration;
 import java.util.List;

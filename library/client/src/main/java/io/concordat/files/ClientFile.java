@@ -1,8 +1,8 @@
 package io.concordat.files;
 
-import io.concordat.net.Ed25519Key;
-import io.concordat.net.SecretFile;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.net.internal.keys.Ed25519Key;
+import io.concordat.net.internal.keys.SecretFile;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;

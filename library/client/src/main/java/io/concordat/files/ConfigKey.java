@@ -1,6 +1,6 @@
 package io.concordat.files;
 
-import io.concordat.change.internal.PbftDefences;
+import io.concordat.change.internal.settings.PbftDefences;
 import io.concordat.config.Settings.Units;
 import io.concordat.config.internal.ByteSizes;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.concordat.files;
 
 import io.concordat.config.Settings;
-import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.keys.Ed25519Key;
 import org.jspecify.annotations.Nullable;
 
 /**

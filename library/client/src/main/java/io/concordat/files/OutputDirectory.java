@@ -1,8 +1,8 @@
 package io.concordat.files;
 
 import io.concordat.files.PathTarget.Kind;
-import io.concordat.runtime.internal.Owner;
-import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.platform.internal.Owner;
+import io.concordat.platform.internal.PortableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -2,8 +2,8 @@ package io.concordat.files;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.files.PathTarget.Kind;
-import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.platform.internal.PortableFiles;
+import io.concordat.text.internal.Logs;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.FileDescriptor;

@@ -2,7 +2,7 @@ package io.concordat.remote;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.change.Administration;

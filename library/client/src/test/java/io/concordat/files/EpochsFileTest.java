@@ -13,7 +13,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;

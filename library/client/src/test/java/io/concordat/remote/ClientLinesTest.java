@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordat.change.EnrolledClient;
 import io.concordat.files.ClientFile;
-import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.remote.internal.forming.LineKind;
 import io.concordat.remote.internal.forming.SignedLine;
 import java.io.IOException;

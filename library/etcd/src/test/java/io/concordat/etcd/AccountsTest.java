@@ -14,7 +14,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochMembers;
 import io.concordat.change.internal.MemberIdentity;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.internal.state.MerkleState;

@@ -7,7 +7,7 @@ import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.internal.Protobuf;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdStore;

@@ -5,7 +5,7 @@ import io.concordat.node.internal.founding.AdministratorDirectory;
 import io.concordat.node.internal.founding.FounderDirectory;
 import io.concordat.node.internal.founding.FoundingTerms;
 import io.concordat.node.internal.founding.PartyDirectory;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

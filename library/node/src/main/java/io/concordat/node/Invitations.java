@@ -10,7 +10,7 @@ import io.concordat.change.internal.Succession;
 import io.concordat.client.ClientException;
 import io.concordat.client.MemberAddress;
 import io.concordat.error.ErrorCode;
-import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.node.internal.forming.JoinAttempt;
 import io.concordat.node.internal.forming.Vacancy;
 import io.concordat.node.internal.founding.Applicant;

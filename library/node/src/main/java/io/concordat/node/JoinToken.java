@@ -12,7 +12,7 @@ import io.concordat.change.internal.Invitation;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
-import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.net.internal.text.SavedText;
 import io.concordat.node.internal.forming.TokenContents;
 import java.io.ByteArrayInputStream;

@@ -1,6 +1,6 @@
 package io.concordat.node;
 
-import io.concordat.storage.NativeLibrary;
+import io.concordat.storage.internal.files.NativeLibrary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

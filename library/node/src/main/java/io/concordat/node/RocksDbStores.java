@@ -1,8 +1,8 @@
 package io.concordat.node;
 
 import io.concordat.api.StateMachine;
-import io.concordat.runtime.internal.MachineOnDisk;
-import io.concordat.runtime.internal.MachineOnDisk.SharedStore;
+import io.concordat.machine.internal.MachineOnDisk;
+import io.concordat.machine.internal.MachineOnDisk.SharedStore;
 import java.io.Closeable;
 import java.io.IOError;
 import java.io.IOException;

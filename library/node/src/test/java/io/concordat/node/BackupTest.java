@@ -17,7 +17,7 @@ import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.remote.Backup;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.internal.connection.ClusterConnection;
-import io.concordat.storage.Volume;
+import io.concordat.storage.internal.files.Volume;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
 import io.concordat.transport.Transport.ClientConnection;

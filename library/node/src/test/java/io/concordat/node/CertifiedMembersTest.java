@@ -10,7 +10,7 @@ import io.concordat.api.Node;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.MemberAddress;
 import io.concordat.error.StartRefused;
-import io.concordat.net.SecretFile;
+import io.concordat.net.internal.keys.SecretFile;
 import io.concordat.node.internal.forming.FormingNode;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ClientBuilder;

@@ -16,7 +16,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.client.MemberAddress;
-import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.node.internal.process.PortAllocator;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -16,7 +16,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.node.internal.process.PortAllocator;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.DateTolerance;
+import io.concordat.change.internal.settings.DateTolerance;
 import io.concordat.client.ClientException;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;

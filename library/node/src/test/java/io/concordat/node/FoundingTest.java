@@ -19,7 +19,7 @@ import io.concordat.node.internal.founding.FounderDirectory;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.storage.DataDirectory;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

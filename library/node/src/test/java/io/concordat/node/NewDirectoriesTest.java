@@ -3,7 +3,7 @@ package io.concordat.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.files.OutputDirectory;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import jdk.jfr.Recording;

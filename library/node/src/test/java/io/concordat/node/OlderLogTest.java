@@ -8,7 +8,7 @@ import io.concordat.Concordat;
 import io.concordat.api.Condition;
 import io.concordat.api.Node;
 import io.concordat.remote.ConcordatAdmin;
-import io.concordat.storage.Volume;
+import io.concordat.storage.internal.files.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

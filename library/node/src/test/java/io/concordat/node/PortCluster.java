@@ -11,7 +11,7 @@ import io.concordat.error.StartRefused;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.NewMember;
-import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;

@@ -16,7 +16,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.node.internal.directory.HomeSwap;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
-import io.concordat.storage.Volume;
+import io.concordat.storage.internal.files.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

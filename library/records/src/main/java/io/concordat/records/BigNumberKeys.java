@@ -2,8 +2,8 @@ package io.concordat.records;
 
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.KeyDeserializer;
+import io.concordat.api.internal.OldRevisionCall;
 import io.concordat.records.internal.cbor.IrregularInput;
-import io.concordat.runtime.internal.OldRevisionCall;
 import java.io.IOException;
 import java.util.function.Function;
 import java.util.regex.Pattern;

@@ -1,10 +1,10 @@
 package io.concordat.records;
 
 import io.concordat.api.Codec;
+import io.concordat.api.internal.RepliesByRequest;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.records.internal.version.MachineVersion;
-import io.concordat.runtime.internal.RepliesByRequest;
 import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.Map;

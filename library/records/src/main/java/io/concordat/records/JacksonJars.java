@@ -1,7 +1,7 @@
 package io.concordat.records;
 
 import com.fasterxml.jackson.core.Version;
-import io.concordat.runtime.internal.LibraryJar;
+import io.concordat.platform.internal.LibraryJar;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.concordat.records;
 
-import io.concordat.runtime.internal.LayoutFormat;
+import io.concordat.api.internal.LayoutFormat;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,13 +6,13 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import io.concordat.api.Codec;
+import io.concordat.api.internal.OldRevisionCall;
 import io.concordat.bytes.Bytes;
 import io.concordat.records.internal.cbor.IrregularInput;
 import io.concordat.records.internal.cbor.RegularCbor;
 import io.concordat.records.internal.legacy.FourthRevisionInput;
 import io.concordat.records.internal.legacy.ThirdRevisionInput;
 import io.concordat.records.internal.version.MachineVersion;
-import io.concordat.runtime.internal.OldRevisionCall;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.Query;
+import io.concordat.api.internal.RepliesByRequest;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.runtime.internal.RepliesByRequest;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.concordat.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.api.internal.OldRevisionCall;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.runtime.internal.OldRevisionCall;
 import java.math.BigInteger;
 import org.junit.jupiter.api.Test;
 

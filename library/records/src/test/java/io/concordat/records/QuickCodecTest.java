@@ -3,6 +3,7 @@ package io.concordat.records;
 import static io.concordat.records.OrdinaryRecords.describe;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.api.internal.OldRevisionCall;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -20,7 +21,6 @@ import io.concordat.records.RandomValues.Extra;
 import io.concordat.records.internal.cbor.CborOutput;
 import io.concordat.records.internal.quick.QuickCodec;
 import io.concordat.records.internal.version.MachineVersion;
-import io.concordat.runtime.internal.OldRevisionCall;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
+import io.concordat.api.internal.OldRevisionCall;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.records.ChangedBytes.Big;
 import io.concordat.records.ChangedBytes.Count;
 import io.concordat.records.ChangedBytes.Text;
-import io.concordat.runtime.internal.OldRevisionCall;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;

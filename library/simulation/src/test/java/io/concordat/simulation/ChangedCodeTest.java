@@ -12,7 +12,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.pbft.PbftMessage;
 import io.concordat.simulation.CrowdedCluster.Member;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Condition;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import java.util.ArrayList;

@@ -15,7 +15,7 @@ import io.concordat.api.StateMap;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.client.ClientSession;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.engine.HostSetup;

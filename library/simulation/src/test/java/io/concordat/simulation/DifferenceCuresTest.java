@@ -11,7 +11,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.simulation.CrowdedCluster.Member;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.simulation.internal.byzantine.FaultySources;
 import io.concordat.simulation.internal.cluster.SimulatedNode;

@@ -2,7 +2,7 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.faults.GreyEpisode;
 import io.concordat.simulation.internal.plan.GreyFault;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.simulation.internal.clients.SimulatedAdministrator;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.plan.HandoverStep;

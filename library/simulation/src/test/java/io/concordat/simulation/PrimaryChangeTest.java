@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.change.internal.Dismissal;
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.client.Leadership;
 import io.concordat.client.internal.change.Administration;
 import io.concordat.pbft.PbftFactory;

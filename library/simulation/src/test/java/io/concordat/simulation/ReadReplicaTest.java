@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.client.internal.change.Administration;
-import io.concordat.runtime.internal.Overlap;
+import io.concordat.pacing.internal.Overlap;
 import io.concordat.simulation.internal.byzantine.ByzantineHosts;
 import io.concordat.simulation.internal.clients.SimulatedClient;
 import io.concordat.simulation.internal.cluster.SimulatedNode;

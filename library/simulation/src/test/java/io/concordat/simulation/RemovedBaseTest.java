@@ -3,7 +3,7 @@ package io.concordat.simulation;
 import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.engine.internal.state.snapshot.SnapshotStore;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import java.io.IOException;

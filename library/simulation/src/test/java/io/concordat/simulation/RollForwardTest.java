@@ -2,7 +2,7 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.disk.SimulatedDisk;
 import io.concordat.simulation.internal.plan.HandoverStep;

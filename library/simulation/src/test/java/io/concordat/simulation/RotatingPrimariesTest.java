@@ -3,7 +3,7 @@ package io.concordat.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.StateMachine;
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.config.Limits;
 import io.concordat.services.internal.catalog.ServiceCatalog;
 import io.concordat.services.lock.HeldLock;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;

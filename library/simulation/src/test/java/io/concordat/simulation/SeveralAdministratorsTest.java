@@ -4,10 +4,10 @@ import static io.concordat.simulation.ScriptedChanges.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.client.internal.change.Administration;
 import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;

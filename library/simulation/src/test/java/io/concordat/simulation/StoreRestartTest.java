@@ -12,7 +12,7 @@ import io.concordat.client.ClientSession;
 import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.engine.internal.log.disk.SnapshotFolder;
-import io.concordat.runtime.internal.MachineOnDisk;
+import io.concordat.machine.internal.MachineOnDisk;
 import io.concordat.simulation.CrowdedCluster.Member;
 import io.concordat.simulation.internal.machines.SimulatedKeyedStore;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;

@@ -2,7 +2,7 @@ package io.concordat.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.client.internal.change.Administration;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.protocol.ProtocolFactory;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.KeyedStore;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.parts.GroupLimits;
 import io.concordat.client.ClientSession;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;

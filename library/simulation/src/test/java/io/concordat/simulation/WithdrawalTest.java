@@ -4,12 +4,12 @@ import static io.concordat.simulation.ScriptedChanges.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.Proposal;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.client.PendingChange;
 import io.concordat.client.internal.change.Administration;
 import io.concordat.client.internal.change.ChangeRequests;

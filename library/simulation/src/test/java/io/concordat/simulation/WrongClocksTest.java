@@ -3,8 +3,8 @@ package io.concordat.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Condition;
-import io.concordat.change.internal.Revisions;
-import io.concordat.runtime.internal.StatusConditions;
+import io.concordat.api.internal.StatusConditions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.concordat.spring;
 
 import io.concordat.remote.ConcordatClient;
 import io.concordat.services.lock.LockClient;
-import io.concordat.spring.internal.DistributedLocks;
-import io.concordat.spring.internal.ReentrantLocks;
+import io.concordat.spring.internal.locks.DistributedLocks;
+import io.concordat.spring.internal.locks.ReentrantLocks;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;

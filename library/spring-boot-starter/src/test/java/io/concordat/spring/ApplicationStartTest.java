@@ -10,6 +10,7 @@ import io.concordat.api.Node;
 import io.concordat.api.TypedGroup;
 import io.concordat.change.Configuration;
 import io.concordat.remote.ConcordatClient;
+import io.concordat.spring.internal.ConcordatAutoConfiguration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,6 +7,7 @@ import io.concordat.api.Node;
 import io.concordat.error.StartRefused;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.internal.process.PortAllocator;
+import io.concordat.spring.internal.ConcordatAutoConfiguration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

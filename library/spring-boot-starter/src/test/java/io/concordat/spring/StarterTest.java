@@ -6,7 +6,7 @@ import io.concordat.Concordat;
 import io.concordat.api.CallObserver;
 import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
-import io.concordat.net.SecretFile;
+import io.concordat.net.internal.keys.SecretFile;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;

@@ -30,7 +30,7 @@ class CitationsTest {
             }
             Matcher cited = DOCUMENT.matcher(SourceTree.read(file));
             while (cited.find()) {
-                String name = cited.group().replaceFirst("^ROOT/", "");
+                String name = cited.group().replaceFirst("^(ROOT/|\\.\\./\\.\\./(?=docs/))", "");
                 if (List.of(root, root.resolve("docs"), file.resolveSibling("")).stream()
                         .noneMatch(location -> Files.exists(location.resolve(name)))) {
                     missing.add(root.relativize(file) + " cites " + name);

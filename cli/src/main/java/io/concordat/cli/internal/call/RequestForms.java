@@ -20,7 +20,7 @@ import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import io.concordat.bytes.Bytes;
-import io.concordat.cli.CommandFailed;
+import io.concordat.cli.internal.CommandFailed;
 import io.concordat.records.internal.version.MachineVersion;
 import java.io.IOException;
 import java.util.Calendar;

@@ -10,7 +10,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.Invariant;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

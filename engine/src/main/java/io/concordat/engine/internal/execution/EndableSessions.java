@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.execution;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
+import io.concordat.change.internal.parts.Threshold;
 import java.util.List;
 
 /**

@@ -2,8 +2,8 @@ package io.concordat.engine.internal.execution;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
-import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.LeaderPriorities;
+import io.concordat.change.internal.parts.GroupLimits;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import java.util.SortedMap;

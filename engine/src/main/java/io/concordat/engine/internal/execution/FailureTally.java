@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.execution;
 
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.concordat.engine.internal.execution;
 import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.EpochStart;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.engine.internal.state.MerkleState;
 import org.jspecify.annotations.Nullable;
 

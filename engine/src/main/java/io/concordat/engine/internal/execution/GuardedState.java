@@ -5,12 +5,12 @@ import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.View;
+import io.concordat.api.internal.PlacedState;
+import io.concordat.api.internal.StatePlace;
+import io.concordat.api.internal.WatchedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.usage.MapNames;
 import io.concordat.engine.internal.state.MerkleState;
-import io.concordat.runtime.internal.PlacedState;
-import io.concordat.runtime.internal.StatePlace;
-import io.concordat.runtime.internal.WatchedState;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.execution;
 
-import io.concordat.change.internal.Revisions;
 import io.concordat.change.internal.UpgradeRisks;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.engine.internal.execution.MachineCalls.Call;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.locks.LockSupport;

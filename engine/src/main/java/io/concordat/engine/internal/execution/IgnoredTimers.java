@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.execution;
 
-import io.concordat.runtime.internal.WatchedState.TimerUse;
+import io.concordat.api.internal.WatchedState.TimerUse;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

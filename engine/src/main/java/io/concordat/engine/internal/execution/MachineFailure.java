@@ -3,7 +3,7 @@ package io.concordat.engine.internal.execution;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
-import io.concordat.runtime.internal.Thrown;
+import io.concordat.text.internal.Thrown;
 import java.io.IOError;
 
 /** A call into a state machine has thrown. Unlike what it threw, this exception can always be printed. */

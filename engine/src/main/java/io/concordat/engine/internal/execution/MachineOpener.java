@@ -2,6 +2,7 @@ package io.concordat.engine.internal.execution;
 
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
+import io.concordat.api.internal.OpenOutboxes;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.usage.MapNames;
 import io.concordat.engine.internal.execution.usage.MapSizes;
@@ -10,7 +11,6 @@ import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.state.TreeState;
 import io.concordat.engine.internal.state.store.StoreState;
 import io.concordat.engine.internal.state.store.StoreUse;
-import io.concordat.runtime.internal.OpenOutboxes;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

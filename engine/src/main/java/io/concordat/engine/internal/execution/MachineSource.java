@@ -5,7 +5,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.state.store.StoreState;
-import io.concordat.runtime.internal.MachineOnDisk;
+import io.concordat.machine.internal.MachineOnDisk;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.execution;
 
 import io.concordat.api.View;
-import io.concordat.change.internal.Revisions;
-import io.concordat.runtime.internal.DiskMove;
-import io.concordat.runtime.internal.MoveTarget;
+import io.concordat.change.internal.parts.Revisions;
+import io.concordat.machine.internal.DiskMove;
+import io.concordat.machine.internal.MoveTarget;
 import org.jspecify.annotations.Nullable;
 
 /** When a group may begin or cease to use {@code onDisk}. Refusals are {@link IllegalArgumentException}. */

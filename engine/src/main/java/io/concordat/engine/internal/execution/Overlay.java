@@ -3,7 +3,7 @@ package io.concordat.engine.internal.execution;
 import io.concordat.api.KeyRange;
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.MergedView;
+import io.concordat.machine.internal.MergedView;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;

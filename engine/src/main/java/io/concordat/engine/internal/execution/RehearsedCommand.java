@@ -1,12 +1,12 @@
 package io.concordat.engine.internal.execution;
 
 import io.concordat.api.Command;
+import io.concordat.api.internal.EngineCall;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.runtime.internal.EngineCall;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

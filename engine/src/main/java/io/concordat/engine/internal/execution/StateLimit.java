@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.execution;
 
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.parts.GroupLimits;
 import io.concordat.config.internal.ByteSizes;
 
 /**

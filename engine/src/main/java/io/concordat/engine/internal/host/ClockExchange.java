@@ -18,7 +18,7 @@ import io.concordat.engine.internal.order.clocks.ClusterClock.Standing;
 import io.concordat.engine.internal.order.peers.PeerIncarnations;
 import io.concordat.protocol.Message;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import io.concordat.transport.Frame;
 import io.concordat.transport.internal.Envelope;
 

@@ -15,7 +15,7 @@ import io.concordat.engine.internal.log.disk.SnapshotFolder;
 import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
 import io.concordat.engine.internal.state.snapshot.StoreTraces;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.util.SortedSet;
 import java.util.TreeSet;

@@ -22,7 +22,7 @@ import io.concordat.engine.internal.state.store.StoreState;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Thrown;
+import io.concordat.text.internal.Thrown;
 import java.io.IOError;
 import java.io.IOException;
 import java.util.List;

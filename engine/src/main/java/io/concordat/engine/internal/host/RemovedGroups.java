@@ -6,7 +6,7 @@ import io.concordat.engine.internal.change.group.GroupHost;
 import io.concordat.engine.internal.change.kept.NodeStorage;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.concordat.engine.internal.host;
 
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

@@ -1,11 +1,11 @@
 package io.concordat.engine.internal.host;
 
 import io.concordat.api.Condition;
-import io.concordat.change.internal.ReplaySettings;
+import io.concordat.change.internal.settings.ReplaySettings;
 import io.concordat.engine.internal.change.group.GroupHost;
 import io.concordat.engine.internal.order.replica.Replica;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.host;
 
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 

@@ -6,7 +6,7 @@ import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;

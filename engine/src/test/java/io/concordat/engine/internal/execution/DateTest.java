@@ -15,7 +15,7 @@ import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
 import io.concordat.engine.internal.legacy.OldEpochRules;

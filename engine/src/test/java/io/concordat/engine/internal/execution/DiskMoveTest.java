@@ -13,7 +13,7 @@ import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.VersionOrder;
-import io.concordat.runtime.internal.MachineOnDisk;
+import io.concordat.machine.internal.MachineOnDisk;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;

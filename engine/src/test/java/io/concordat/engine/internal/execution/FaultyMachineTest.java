@@ -19,7 +19,7 @@ import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
 import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
-import io.concordat.runtime.internal.Thrown;
+import io.concordat.text.internal.Thrown;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Comparator;

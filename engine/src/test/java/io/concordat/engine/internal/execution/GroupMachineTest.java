@@ -11,7 +11,7 @@ import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.EpochStart;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;

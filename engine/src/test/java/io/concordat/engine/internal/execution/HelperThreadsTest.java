@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.View;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.engine.internal.state.store.StoreState;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

@@ -17,7 +17,7 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.RestoreFloor;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.legacy.OldEpochRules;

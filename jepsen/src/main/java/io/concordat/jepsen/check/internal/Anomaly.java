@@ -72,7 +72,7 @@ public record Anomaly(
     }
 
     /** The keys by which the transaction at this position takes part. */
-    List<@Nullable Object> keysOf(int position) {
+    public List<@Nullable Object> keysOf(int position) {
         return cycle.isEmpty()
                 ? Collections.singletonList(key)
                 : Arrays.asList(

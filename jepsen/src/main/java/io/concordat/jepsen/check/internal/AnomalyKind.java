@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The anomalies of transactions, the gravest first, each with the weakest level that forbids it. */
-enum AnomalyKind {
+public enum AnomalyKind {
     G0("G0", IsolationLevel.READ_COMMITTED),
     DUPLICATE_ELEMENTS("duplicate-elements", IsolationLevel.READ_COMMITTED),
     TORN_APPEND("torn-append", IsolationLevel.READ_COMMITTED),
@@ -24,7 +24,7 @@ enum AnomalyKind {
     G2_ITEM("G2-item", IsolationLevel.SERIALIZABLE);
 
     final String word;
-    final IsolationLevel breaks;
+    public final IsolationLevel breaks;
 
     AnomalyKind(String word, IsolationLevel breaks) {
         this.word = word;

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  * Finds a short cycle of each kind. The weakest level that a cycle rules out is always found. Telling the kinds of one
  * level apart can take quadratic time or more, so the effort for each kind is limited.
  */
-final class CycleSearch {
+public final class CycleSearch {
     /** A short cycle is easier to read, so this many are compared. */
     private static final int EXAMPLES = 16;
 
@@ -39,7 +39,7 @@ final class CycleSearch {
     }
 
     /** The cycles among {@code edges} that a level forbids, other than those of the {@code known} kinds. */
-    static Map<AnomalyKind, Anomaly> find(
+    public static Map<AnomalyKind, Anomaly> find(
             DependencyGraph graph, Digraph edges, IsolationLevel level, Set<AnomalyKind> known) {
         CycleSearch search = new CycleSearch(graph, known);
         if (!edges.edges().isEmpty()) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * anomalies that need no search. A subclass knows how a read reveals the order of the versions of a key. Not
  * thread-safe.
  */
-abstract class Dependencies {
+public abstract class Dependencies {
     /** Two updaters of one version are an anomaly already. Edges for all of them would take quadratic space. */
     private static final int UPDATERS = 4;
 
@@ -46,15 +46,15 @@ abstract class Dependencies {
     final Updates updates;
 
     /** The first example of each kind. */
-    final Map<AnomalyKind, Anomaly> anomalies = new EnumMap<>(AnomalyKind.class);
+    public final Map<AnomalyKind, Anomaly> anomalies = new EnumMap<>(AnomalyKind.class);
 
     /** By key, the writes whose order is still open. */
-    final List<List<WriteChain>> chains = new ArrayList<>();
+    public final List<List<WriteChain>> chains = new ArrayList<>();
 
     private final Map<List<@Nullable Object>, Operation> failedWrites = new HashMap<>();
     private final Set<Integer> observed = new HashSet<>();
 
-    Dependencies(Updates updates) {
+    public Dependencies(Updates updates) {
         this.updates = updates;
     }
 
@@ -65,7 +65,7 @@ abstract class Dependencies {
     abstract void connect(DependencyGraph graph, Object key, List<Read> reads);
 
     /** Does all the work; call it once. A transaction without an answer is left out unless a read shows it. */
-    final DependencyGraph infer(List<Operation> transactions, List<Operation> failed) {
+    public final DependencyGraph infer(List<Operation> transactions, List<Operation> failed) {
         for (Operation transaction : failed) {
             MicroOperation.of(transaction).stream()
                     .filter(step -> !step.reads())

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * <p>The transactions have the lowest numbers, and the junctions follow. In {@link #withSnapshots}, the nodes at which
  * the transactions start come last.
  */
-final class DependencyGraph {
+public final class DependencyGraph {
     private static final Dependency EARLIER =
             new Dependency(Relation.REALTIME, null, true, () -> "it returned before the next one was called");
     private static final Dependency RUNS = new Dependency(Relation.REALTIME, null, false, String::new);
@@ -29,32 +29,32 @@ final class DependencyGraph {
     private int size;
 
     /** Takes the transactions that certainly took effect, in the order of their calls. */
-    DependencyGraph(List<Operation> transactions) {
+    public DependencyGraph(List<Operation> transactions) {
         this.transactions = transactions;
         transactions.forEach(transaction -> byId.put(transaction.id(), size++));
         Sequence byCall = new Sequence(transactions, Relation.REALTIME);
         transactions.forEach(transaction -> byCall.follow(transaction, transaction.returned(), EARLIER));
     }
 
-    int node(Operation transaction) {
+    public int node(Operation transaction) {
         return Objects.requireNonNull(byId.get(transaction.id()));
     }
 
     /** The node at which the transaction of {@code node} takes its snapshot. */
-    int start(int node) {
+    public int start(int node) {
         return size + node;
     }
 
-    boolean isJunction(int node) {
+    public boolean isJunction(int node) {
         return node >= transactions.size() && node < size;
     }
 
-    Operation transaction(int node) {
+    public Operation transaction(int node) {
         return transactions.get(node % size);
     }
 
     /** The transactions in the order in which they commit. */
-    List<Operation> commits(int[] order) {
+    public List<Operation> commits(int[] order) {
         return IntStream.of(order)
                 .filter(node -> node < transactions.size())
                 .mapToObj(transactions::get)
@@ -65,7 +65,7 @@ final class DependencyGraph {
      * Sorts a graph without cycles by a guess at when each transaction took effect. A stale read moves back to the
      * state that it saw; otherwise it would hold up everything that followed that state.
      */
-    int[] likelyOrder(Digraph graph) {
+    public int[] likelyOrder(Digraph graph) {
         int[] order = graph.sorted(node -> 0);
         long[] time = new long[order.length];
         for (int i = order.length - 1; i >= 0; i--) {
@@ -96,7 +96,7 @@ final class DependencyGraph {
         return size++;
     }
 
-    Digraph all() {
+    public Digraph all() {
         return new Digraph(size, edges);
     }
 
@@ -104,7 +104,7 @@ final class DependencyGraph {
      * Splits each transaction into a start, where it reads, and a commit, where it writes. Only the cycles without two
      * rw edges in a row remain, which are those that snapshot isolation forbids.
      */
-    Digraph withSnapshots(Digraph graph) {
+    public Digraph withSnapshots(Digraph graph) {
         List<Edge> split = new ArrayList<>();
         for (int node = 0; node < transactions.size(); node++) {
             split.add(new Edge(start(node), node, RUNS));

@@ -12,15 +12,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A directed graph whose nodes are numbered from 0. No method recurses, because paths are as long as histories. */
-final class Digraph {
-    record Edge(int from, int to, Dependency why) {}
+public final class Digraph {
+    public record Edge(int from, int to, Dependency why) {}
 
     private final Edge[] edges;
 
     /** By node: where its edges begin. */
     private final int[] first;
 
-    Digraph(int size, List<Edge> all) {
+    public Digraph(int size, List<Edge> all) {
         first = new int[size + 1];
         all.forEach(edge -> first[edge.from + 1]++);
         for (int node = 0; node < size; node++) {
@@ -31,11 +31,11 @@ final class Digraph {
         all.forEach(edge -> edges[next[edge.from]++] = edge);
     }
 
-    int size() {
+    public int size() {
         return first.length - 1;
     }
 
-    List<Edge> edges() {
+    public List<Edge> edges() {
         return Arrays.asList(edges);
     }
 
@@ -43,12 +43,12 @@ final class Digraph {
         return edges().subList(first[node], first[node + 1]);
     }
 
-    Digraph only(Predicate<Edge> kept) {
+    public Digraph only(Predicate<Edge> kept) {
         return new Digraph(size(), Stream.of(edges).filter(kept).toList());
     }
 
     /** Keeps the edges that lie on a cycle. */
-    Digraph cyclicPart() {
+    public Digraph cyclicPart() {
         int[] component = components();
         return only(edge -> component[edge.from] == component[edge.to]);
     }
@@ -94,7 +94,7 @@ final class Digraph {
     }
 
     /** A topological order that prefers low ranks. It lacks the nodes on and behind a cycle. */
-    int[] sorted(IntToLongFunction rank) {
+    public int[] sorted(IntToLongFunction rank) {
         int[] waitsFor = new int[size()];
         for (Edge edge : edges) {
             waitsFor[edge.to]++;

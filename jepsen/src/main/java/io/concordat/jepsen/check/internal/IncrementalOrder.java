@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <C> the cause of an edge that was added
  */
-final class IncrementalOrder<C> {
+public final class IncrementalOrder<C> {
     private record Arc<C>(int from, int to, @Nullable C cause) {}
 
     private final List<List<Arc<C>>> out = new ArrayList<>();
@@ -26,7 +26,7 @@ final class IncrementalOrder<C> {
     private final long[] reachedIn;
     private long walks;
 
-    IncrementalOrder(Digraph fixed, int[] order) {
+    public IncrementalOrder(Digraph fixed, int[] order) {
         this.order = order;
         position = new int[order.length];
         reachedIn = new long[order.length];
@@ -45,17 +45,17 @@ final class IncrementalOrder<C> {
         in.get(arc.to).add(arc);
     }
 
-    int position(int node) {
+    public int position(int node) {
         return position[node];
     }
 
-    int[] nodes() {
+    public int[] nodes() {
         return order.clone();
     }
 
     /** The causes along a path with the fewest added edges, whose nodes it reports; null when there is no path. */
     @Nullable
-    List<C> path(int from, int to, IntConsumer passed) {
+    public List<C> path(int from, int to, IntConsumer passed) {
         if (position[from] > position[to]) {
             return null;
         }
@@ -77,7 +77,7 @@ final class IncrementalOrder<C> {
     }
 
     /** Adds an edge that closes no cycle, and reports the nodes that it moves. */
-    void add(int from, int to, C cause, IntConsumer moved) {
+    public void add(int from, int to, C cause, IntConsumer moved) {
         if (position[from] > position[to]) {
             List<Integer> places = walk(from, to);
             List<Integer> later = walk(to, from);
@@ -95,7 +95,7 @@ final class IncrementalOrder<C> {
         link(new Arc<>(from, to, cause));
     }
 
-    void remove(int from, int to, C cause) {
+    public void remove(int from, int to, C cause) {
         Arc<C> arc = new Arc<>(from, to, cause);
         out.get(from).remove(arc);
         in.get(to).remove(arc);

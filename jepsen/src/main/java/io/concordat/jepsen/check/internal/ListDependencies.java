@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Lists to which every element is appended once. The longest read of a key shows the order of its appends, and appends
  * that no read shows follow them in any order.
  */
-final class ListDependencies extends Dependencies {
+public final class ListDependencies extends Dependencies {
     /** The longest read of a key, and its appends without repeated and unknown elements. */
     private record Longest(List<?> elements, List<Update> appends) {
         boolean beginsWith(List<?> list) {
@@ -33,7 +33,7 @@ final class ListDependencies extends Dependencies {
     private final boolean snapshots;
 
     /** With {@code snapshots}, even appends that nobody read need an order, since their writers must not overlap. */
-    ListDependencies(Updates updates, boolean snapshots) {
+    public ListDependencies(Updates updates, boolean snapshots) {
         super(updates);
         this.snapshots = snapshots;
     }

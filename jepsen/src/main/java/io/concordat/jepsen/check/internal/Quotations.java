@@ -45,7 +45,7 @@ public final class Quotations {
         return o;
     }
 
-    boolean hasFailed(Operation o) {
+    public boolean hasFailed(Operation o) {
         return Collections.binarySearch(failed, o, BY_CALL) >= 0;
     }
 
@@ -81,7 +81,7 @@ public final class Quotations {
     }
 
     /** The parts of a transaction's {@link #text} that touch one of the keys. */
-    List<String> stepsOn(Operation o, List<@Nullable Object> keys) {
+    public List<String> stepsOn(Operation o, List<@Nullable Object> keys) {
         List<?> steps = steps(o);
         boolean inPair = steps(original(o)).isEmpty();
         List<String> written = SourceText.steps(text(o), inPair ? 2 : 1);

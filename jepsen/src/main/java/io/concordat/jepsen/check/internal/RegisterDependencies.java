@@ -19,12 +19,12 @@ import java.util.Set;
  * Registers to which every value is written once. A read does not show the order of earlier writes, so the dependencies
  * are incomplete: a cycle refutes the history, but without one an order must still be searched.
  */
-final class RegisterDependencies extends Dependencies {
+public final class RegisterDependencies extends Dependencies {
     private static final Readers NOBODY = new Readers(List.of(), List.of());
 
     private final Object unwritten;
 
-    RegisterDependencies(Updates updates, Object unwritten) {
+    public RegisterDependencies(Updates updates, Object unwritten) {
         super(updates);
         this.unwritten = unwritten;
     }

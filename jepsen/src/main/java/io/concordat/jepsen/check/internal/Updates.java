@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Which transaction wrote or appended each value. Dependencies can be inferred only if that is unambiguous. */
-final class Updates {
+public final class Updates {
     /**
      * @param index its position among {@code siblings}
      * @param siblings all values that the transaction gives to this key, in order
@@ -31,7 +31,7 @@ final class Updates {
     private Updates() {}
 
     /** Empty when a key gets the same value twice. */
-    static Optional<Updates> of(List<Operation> transactions) {
+    public static Optional<Updates> of(List<Operation> transactions) {
         Updates all = new Updates();
         for (Operation transaction : transactions) {
             Map<Object, List<Object>> own = new HashMap<>();
@@ -55,7 +55,7 @@ final class Updates {
         return byKey.getOrDefault(key, new HashMap<>()).get(value);
     }
 
-    boolean anyIs(Object value) {
+    public boolean anyIs(Object value) {
         return byKey.values().stream().anyMatch(values -> values.containsKey(value));
     }
 

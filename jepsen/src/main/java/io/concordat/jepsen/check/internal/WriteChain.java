@@ -8,4 +8,4 @@ import io.concordat.jepsen.history.Operation;
  *
  * @param end the junction that follows the last write and its readers
  */
-record WriteChain(Object key, Operation first, Operation last, int end) {}
+public record WriteChain(Object key, Operation first, Operation last, int end) {}

@@ -1,6 +1,6 @@
 package io.concordat.jepsen.history.internal;
 
-import io.concordat.runtime.internal.ControlCharacters;
+import io.concordat.text.internal.ControlCharacters;
 import java.util.HexFormat;
 
 /** Makes text from a history safe for a terminal or a page. */

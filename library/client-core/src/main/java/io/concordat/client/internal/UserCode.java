@@ -1,6 +1,6 @@
 package io.concordat.client.internal;
 
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import org.slf4j.Logger;
 
 /** Calls listeners of users. */

@@ -1,7 +1,7 @@
 package io.concordat.remote.internal;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.client.ClientException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;

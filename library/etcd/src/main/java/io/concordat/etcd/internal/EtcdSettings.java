@@ -1,14 +1,14 @@
 package io.concordat.etcd.internal;
 
 import io.concordat.api.ServiceFront;
-import io.concordat.change.internal.EtcdQuota;
+import io.concordat.change.internal.settings.EtcdQuota;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.etcd.internal.tls.TlsFiles;
 import io.concordat.etcd.internal.wire.Maintenance.Member;
 import io.concordat.etcd.internal.wire.Store.Rules;
-import io.concordat.runtime.internal.Libraries;
+import io.concordat.platform.internal.Libraries;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,9 +2,9 @@ package io.concordat.services.lock;
 
 import io.concordat.client.internal.Futures;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.OwnedThreads;
 import io.concordat.runtime.internal.Uninterruptibly;
+import io.concordat.text.internal.Logs;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -6,7 +6,7 @@ import io.concordat.api.Command;
 import io.concordat.api.Query;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.services.internal.legacy.OldLockRules;
 import io.concordat.services.lock.LockMessages.LockCommand;

@@ -2,7 +2,6 @@ package io.concordat.spring.internal;
 
 import io.concordat.api.Node;
 import io.concordat.remote.ConcordatClient;
-import io.concordat.spring.ConcordatAutoConfiguration;
 import java.util.List;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

@@ -1,7 +1,6 @@
 package io.concordat.spring.internal;
 
 import io.concordat.remote.ConcordatClient;
-import io.concordat.spring.ConcordatAutoConfiguration;
 import io.concordat.spring.ConcordatLockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;

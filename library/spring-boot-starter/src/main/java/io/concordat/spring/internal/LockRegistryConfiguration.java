@@ -1,7 +1,6 @@
 package io.concordat.spring.internal;
 
 import io.concordat.remote.ConcordatClient;
-import io.concordat.spring.ConcordatAutoConfiguration;
 import io.concordat.spring.ConcordatLockRegistry;
 import java.util.Objects;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -2,7 +2,7 @@ package io.concordat.spring.internal;
 
 import io.concordat.NodeBuilder;
 import io.concordat.api.StateMachine;
-import io.concordat.runtime.internal.MachineOnDisk;
+import io.concordat.machine.internal.MachineOnDisk;
 import io.concordat.spring.HostedMachine;
 import io.concordat.spring.HostedType;
 import java.util.HashSet;

@@ -3,7 +3,6 @@ package io.concordat.spring.internal;
 import io.concordat.api.Node;
 import io.concordat.node.NodeMetrics;
 import io.concordat.remote.ConcordatClient;
-import io.concordat.spring.ConcordatAutoConfiguration;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

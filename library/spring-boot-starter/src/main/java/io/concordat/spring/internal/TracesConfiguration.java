@@ -2,9 +2,9 @@ package io.concordat.spring.internal;
 
 import io.concordat.api.CallObserver;
 import io.concordat.api.Node;
+import io.concordat.api.internal.FallbackObserver;
 import io.concordat.remote.CallTraces;
 import io.concordat.remote.ConcordatClient;
-import io.concordat.runtime.internal.FallbackObserver;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;

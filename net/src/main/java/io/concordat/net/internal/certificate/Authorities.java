@@ -3,7 +3,7 @@ package io.concordat.net.internal.certificate;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.error.internal.Causes;
-import io.concordat.runtime.internal.JdkProviders;
+import io.concordat.platform.internal.JdkProviders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;

@@ -2,8 +2,8 @@ package io.concordat.net.internal.certificate;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.net.internal.text.SavedText;
-import io.concordat.runtime.internal.JdkProviders;
-import io.concordat.runtime.internal.MailedText;
+import io.concordat.platform.internal.JdkProviders;
+import io.concordat.text.internal.MailedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

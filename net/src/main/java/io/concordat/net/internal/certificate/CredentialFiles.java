@@ -1,6 +1,6 @@
 package io.concordat.net.internal.certificate;
 
-import io.concordat.runtime.internal.JdkProviders;
+import io.concordat.platform.internal.JdkProviders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -1,7 +1,7 @@
 package io.concordat.net.internal.certificate;
 
 import io.concordat.error.internal.Causes;
-import io.concordat.runtime.internal.JdkProviders;
+import io.concordat.platform.internal.JdkProviders;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;

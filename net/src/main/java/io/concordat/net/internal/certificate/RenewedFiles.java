@@ -2,7 +2,7 @@ package io.concordat.net.internal.certificate;
 
 import io.concordat.error.internal.Causes;
 import io.concordat.net.internal.certificate.CredentialFiles.Contents;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.concordat.net.internal.certificate;
 
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.concordat.net.internal.frame;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.runtime.internal.Budget;
+import io.concordat.pacing.internal.Budget;
 import io.concordat.transport.Frame;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

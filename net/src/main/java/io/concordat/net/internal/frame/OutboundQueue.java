@@ -1,7 +1,7 @@
 package io.concordat.net.internal.frame;
 
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
-import io.concordat.runtime.internal.Budget;
+import io.concordat.pacing.internal.Budget;
 import io.concordat.transport.Frame;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -1,11 +1,11 @@
 package io.concordat.net.internal.guest;
 
 import io.concordat.bytes.MalformedException;
-import io.concordat.net.GuestService;
-import io.concordat.net.WireCounters;
+import io.concordat.net.internal.frame.WireCounters;
+import io.concordat.net.internal.handshake.GuestService;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello.RejectReason;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import io.concordat.transport.Frame;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

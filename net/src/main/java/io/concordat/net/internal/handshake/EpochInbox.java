@@ -7,7 +7,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.crypto.Verifier;
 import io.concordat.net.internal.trust.Endpoint;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

@@ -1,7 +1,7 @@
 package io.concordat.net.internal.socket;
 
-import io.concordat.runtime.internal.DescriptorBudget;
-import io.concordat.runtime.internal.DescriptorBudget.Port;
+import io.concordat.platform.internal.DescriptorBudget;
+import io.concordat.platform.internal.DescriptorBudget.Port;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -1,8 +1,8 @@
 package io.concordat.net.internal.socket;
 
-import io.concordat.runtime.internal.DescriptorBudget;
-import io.concordat.runtime.internal.DescriptorBudget.Port;
-import io.concordat.runtime.internal.Libraries;
+import io.concordat.platform.internal.DescriptorBudget;
+import io.concordat.platform.internal.DescriptorBudget.Port;
+import io.concordat.platform.internal.Libraries;
 import io.concordat.runtime.internal.OwnedThreads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;

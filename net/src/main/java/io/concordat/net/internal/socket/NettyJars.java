@@ -1,6 +1,6 @@
 package io.concordat.net.internal.socket;
 
-import io.concordat.runtime.internal.LibraryJar;
+import io.concordat.platform.internal.LibraryJar;
 import java.util.Comparator;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.concordat.net.internal.socket;
 
-import io.concordat.runtime.internal.Libraries;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.platform.internal.Libraries;
+import io.concordat.text.internal.Logs;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;

@@ -3,7 +3,7 @@ package io.concordat.net.internal.tls;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.internal.Protobuf;
-import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.net.wire.HelloWire;
 import io.concordat.transport.Frame;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;

@@ -5,7 +5,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.net.Security.PinnedTrust;
+import io.concordat.net.internal.trust.Security.PinnedTrust;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

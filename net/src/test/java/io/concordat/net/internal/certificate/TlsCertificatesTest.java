@@ -9,7 +9,7 @@ import io.concordat.net.TestAuthority;
 import io.concordat.net.TestAuthority.Issued;
 import io.concordat.net.TestCluster;
 import io.concordat.net.internal.certificate.TlsCertificates.Required;
-import io.concordat.runtime.internal.JdkProviders;
+import io.concordat.platform.internal.JdkProviders;
 import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.bytes.Bytes;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
-import io.concordat.runtime.internal.Budget;
+import io.concordat.pacing.internal.Budget;
 import io.concordat.transport.Frame;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;

@@ -2,8 +2,8 @@ package io.concordat.net.internal.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.runtime.internal.DescriptorBudget;
-import io.concordat.runtime.internal.DescriptorBudget.Port;
+import io.concordat.platform.internal.DescriptorBudget;
+import io.concordat.platform.internal.DescriptorBudget.Port;
 import io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.Test;
 

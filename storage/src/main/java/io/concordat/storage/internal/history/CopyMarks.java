@@ -2,7 +2,7 @@ package io.concordat.storage.internal.history;
 
 import io.concordat.engine.internal.log.StoredGroups;
 import io.concordat.engine.internal.log.disk.KeyValueStore;
-import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.platform.internal.PortableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

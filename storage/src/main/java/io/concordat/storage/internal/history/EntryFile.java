@@ -8,7 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.log.RecordFormat;
-import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.platform.internal.PortableFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

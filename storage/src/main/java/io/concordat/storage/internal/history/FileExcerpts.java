@@ -2,8 +2,8 @@ package io.concordat.storage.internal.history;
 
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.MalformedException;
-import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.platform.internal.PortableFiles;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.concordat.storage.internal.history;
 import io.concordat.engine.internal.log.LogPositions;
 import io.concordat.engine.internal.log.StoredGroups;
 import io.concordat.engine.internal.log.disk.KeyValueStore;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

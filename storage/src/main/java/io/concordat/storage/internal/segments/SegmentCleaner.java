@@ -1,7 +1,7 @@
 package io.concordat.storage.internal.segments;
 
-import io.concordat.runtime.internal.PortableFiles;
-import io.concordat.storage.DurableFiles;
+import io.concordat.platform.internal.PortableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import io.concordat.storage.internal.segments.SegmentLog.Copy;
 import io.concordat.storage.internal.segments.SegmentLog.End;
 import java.io.IOException;

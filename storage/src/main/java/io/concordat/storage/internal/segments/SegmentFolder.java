@@ -1,9 +1,9 @@
 package io.concordat.storage.internal.segments;
 
 import io.concordat.engine.internal.log.disk.StorageException;
-import io.concordat.runtime.internal.PortableFiles;
-import io.concordat.storage.DurableFiles;
-import io.concordat.storage.Volume;
+import io.concordat.platform.internal.PortableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
+import io.concordat.storage.internal.files.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

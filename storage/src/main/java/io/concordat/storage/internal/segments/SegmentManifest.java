@@ -2,7 +2,7 @@ package io.concordat.storage.internal.segments;
 
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.concordat.storage.internal.segments;
 
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@ package io.concordat.storage.internal.segments;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.log.disk.Completion;
-import io.concordat.storage.DurableFiles;
 import io.concordat.storage.internal.FileLog;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

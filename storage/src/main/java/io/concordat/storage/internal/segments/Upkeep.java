@@ -1,8 +1,8 @@
 package io.concordat.storage.internal.segments;
 
 import io.concordat.engine.internal.log.disk.StorageException;
-import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.internal.segments.SegmentLog.End;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

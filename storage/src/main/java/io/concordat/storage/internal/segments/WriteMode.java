@@ -1,7 +1,7 @@
 package io.concordat.storage.internal.segments;
 
-import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.platform.internal.PortableFiles;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.state.store.EntrySource;
 import io.concordat.engine.internal.state.store.StoreDatabase;
 import io.concordat.error.internal.Advice;
-import io.concordat.runtime.internal.PortableFiles;
+import io.concordat.platform.internal.PortableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

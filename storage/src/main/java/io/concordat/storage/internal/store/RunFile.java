@@ -1,7 +1,7 @@
 package io.concordat.storage.internal.store;
 
 import io.concordat.engine.internal.state.store.RunCounter;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

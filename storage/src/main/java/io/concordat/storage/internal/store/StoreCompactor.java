@@ -2,8 +2,8 @@ package io.concordat.storage.internal.store;
 
 import io.concordat.api.KeyRange;
 import io.concordat.error.internal.Advice;
-import io.concordat.runtime.internal.Logs;
 import io.concordat.storage.internal.FolderSize;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.FileStore;

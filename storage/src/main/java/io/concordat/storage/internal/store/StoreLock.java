@@ -1,6 +1,6 @@
 package io.concordat.storage.internal.store;
 
-import io.concordat.runtime.internal.Owner;
+import io.concordat.platform.internal.Owner;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -19,7 +19,7 @@ import io.concordat.engine.internal.log.disk.InMemoryDisk;
 import io.concordat.engine.internal.log.disk.KeyValueStore;
 import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
 import io.concordat.protocol.LogWrite.RecordKind;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.log.disk.Completion;
 import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
-import io.concordat.storage.Volume;
+import io.concordat.storage.internal.files.Volume;
 import io.concordat.storage.internal.segments.SegmentLog.Copy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.log.disk.KeyValueStore.Change;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

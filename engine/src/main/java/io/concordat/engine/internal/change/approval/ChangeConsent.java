@@ -2,15 +2,15 @@ package io.concordat.engine.internal.change.approval;
 
 import io.concordat.approval.internal.ApprovalBook;
 import io.concordat.approval.internal.Approvals;
+import io.concordat.approval.internal.ConfigurationDifference;
 import io.concordat.approval.internal.ConfigurationFacts;
-import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
-import io.concordat.change.ConfigurationDifference;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.approval.SignedChanges.Signed;
 import io.concordat.error.ErrorCode;

@@ -8,7 +8,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.engine.internal.state.snapshot.SmallFiles;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;

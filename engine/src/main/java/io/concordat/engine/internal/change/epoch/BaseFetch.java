@@ -9,7 +9,7 @@ import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;

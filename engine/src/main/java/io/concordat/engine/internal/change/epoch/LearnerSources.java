@@ -3,7 +3,7 @@ package io.concordat.engine.internal.change.epoch;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
 import io.concordat.engine.internal.change.epoch.EntriesAhead.Range;
-import io.concordat.runtime.internal.TransitClock;
+import io.concordat.pacing.internal.TransitClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

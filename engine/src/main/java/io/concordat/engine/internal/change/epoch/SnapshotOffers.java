@@ -2,8 +2,8 @@ package io.concordat.engine.internal.change.epoch;
 
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.pacing.internal.LargeStates;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
-import io.concordat.runtime.internal.LargeStates;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.change.epoch;
 
-import io.concordat.runtime.internal.TransitClock;
+import io.concordat.pacing.internal.TransitClock;
 
 /**
  * The time by which a source must have sent further entries. It earns time in proportion to what it sends, and cannot

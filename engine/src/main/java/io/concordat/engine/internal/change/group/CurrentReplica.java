@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.change.group;
 
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.order.replica.Replica;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
@@ -23,7 +23,7 @@ public final class CurrentReplica {
     private static final int BYTES_OF_A_TASK = 128;
 
     private final HostSetup local;
-    private final GroupHealth health;
+    private final ReplicaHealth health;
     private volatile @Nullable Replica replica;
     private volatile boolean switching;
     private volatile boolean diskFull;
@@ -34,7 +34,7 @@ public final class CurrentReplica {
     private List<Consumer<Replica>> waiting = new ArrayList<>(); // under this
     private long waitingBytes; // under this
 
-    CurrentReplica(HostSetup local, GroupHealth health) {
+    CurrentReplica(HostSetup local, ReplicaHealth health) {
         this.local = local;
         this.health = health;
     }

@@ -5,7 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.LocalOverrides;
+import io.concordat.change.internal.settings.LocalOverrides;
 import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.BaseFetch;
@@ -21,7 +21,7 @@ import io.concordat.engine.internal.change.group.CatchUpWay.WritingFirst;
 import io.concordat.engine.internal.change.kept.GroupStorage;
 import io.concordat.engine.internal.change.start.FirstEpochPeers;
 import io.concordat.engine.internal.change.start.ReplicaStart;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.order.intake.NodeBuffers;
 import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.engine.internal.order.peers.NodeCrypto;
@@ -55,7 +55,7 @@ final class EpochCatchUp {
     private final GroupLoops loops;
     private final RollForwardRules rules;
     private final NodeBuffers buffers;
-    private final GroupHealth health;
+    private final ReplicaHealth health;
     private final GroupStorage storage;
     private final EpochHost epochs;
     private final FirstEpochPeers firstPeers;
@@ -75,7 +75,7 @@ final class EpochCatchUp {
             NodeCrypto crypto,
             NodeBuffers buffers,
             GroupLoops loops,
-            GroupHealth health,
+            ReplicaHealth health,
             RollForwardRules rules) {}
 
     /** {@code post} runs a task on the loop, from any thread. */

@@ -12,7 +12,7 @@ import io.concordat.engine.internal.change.start.EndedState;
 import io.concordat.engine.internal.change.start.OpenedGroup;
 import io.concordat.engine.internal.change.start.ReplicaStart;
 import io.concordat.engine.internal.execution.FrozenGroup;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
@@ -26,7 +26,7 @@ import io.concordat.protocol.ProtocolStart.Recovery;
 import io.concordat.protocol.ProtocolStart.TermRun;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.runtime.internal.Invariant;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -46,7 +46,7 @@ public final class EpochEntry {
     private static final int UNPRUNED_EPOCHS = 8;
 
     private final GroupStorage storage;
-    private final GroupHealth health;
+    private final ReplicaHealth health;
     private final CurrentReplica current;
     private final Owner owner;
     private volatile @Nullable EpochHistory entered;
@@ -98,7 +98,7 @@ public final class EpochEntry {
         }
     }
 
-    EpochEntry(GroupStorage storage, GroupHealth health, CurrentReplica current, OpenedGroup opened, Owner owner) {
+    EpochEntry(GroupStorage storage, ReplicaHealth health, CurrentReplica current, OpenedGroup opened, Owner owner) {
         this.storage = storage;
         this.health = health;
         this.current = current;

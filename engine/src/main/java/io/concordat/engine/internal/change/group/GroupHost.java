@@ -18,7 +18,7 @@ import io.concordat.engine.internal.change.kept.GroupStorage;
 import io.concordat.engine.internal.change.start.OpenedGroup;
 import io.concordat.engine.internal.change.start.ReplicaStart;
 import io.concordat.engine.internal.execution.health.Conditions;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.health.Trust.Use;
 import io.concordat.engine.internal.host.wiring.GroupParts;
 import io.concordat.engine.internal.host.wiring.NodeParts;
@@ -37,8 +37,8 @@ import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Message;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.Thrown;
+import io.concordat.text.internal.Logs;
+import io.concordat.text.internal.Thrown;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;
 import io.concordat.transport.Transport.ClientConnection;
@@ -66,7 +66,7 @@ public final class GroupHost {
 
     public final int id;
     public final GroupLoops loops;
-    public final GroupHealth health;
+    public final ReplicaHealth health;
     public final GroupStorage storage;
     private final GroupParts parts;
     public final CurrentReplica current;

@@ -5,7 +5,7 @@ import io.concordat.engine.internal.change.kept.GroupStorage;
 import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.engine.internal.order.replica.Replica;
 import io.concordat.engine.internal.state.snapshot.StoreTransfer;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -18,7 +18,7 @@ import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.apply.EpochExecution;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.engine.internal.state.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.state.snapshot.Manifest;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RollForwardState {
     private final RollForwardRules rules;
-    private final GroupHealth health;
+    private final ReplicaHealth health;
     private final Verifier verifier;
     private final GroupStorage storage;
     private final EpochHost epochs;
@@ -48,7 +48,7 @@ final class RollForwardState {
     private @Nullable EpochExecution execution;
     private @Nullable Manifest written;
 
-    RollForwardState(RollForwardRules rules, GroupHealth health, Verifier verifier) {
+    RollForwardState(RollForwardRules rules, ReplicaHealth health, Verifier verifier) {
         this.rules = rules;
         this.health = health;
         this.verifier = verifier;

@@ -8,7 +8,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.engine.internal.change.start.OpenedGroup;
 import io.concordat.engine.internal.log.LogSizes;
 import io.concordat.engine.internal.state.snapshot.SnapshotServer;
-import io.concordat.runtime.internal.LargeStates;
+import io.concordat.pacing.internal.LargeStates;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package io.concordat.engine.internal.change.kept;
 
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.state.snapshot.SnapshotSchedule;
-import io.concordat.runtime.internal.LargeStates;
+import io.concordat.pacing.internal.LargeStates;
 
 /**
  * How much log a member keeps for others, so that they need not fetch its large store.

@@ -7,7 +7,7 @@ import io.concordat.engine.internal.change.epoch.EpochLinks;
 import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.order.peers.PeerIncarnations;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import io.concordat.transport.Transport;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,8 +2,8 @@ package io.concordat.engine.internal.change.start;
 
 import io.concordat.batch.GroupContext;
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.settings.CommandLimits;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership.Member;
 import io.concordat.config.internal.FaultModel;

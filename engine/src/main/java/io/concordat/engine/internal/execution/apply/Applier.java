@@ -24,7 +24,7 @@ import io.concordat.engine.internal.execution.ReaderSource;
 import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
 import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import io.concordat.engine.internal.execution.health.GroupCounters;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.health.StateStanding;
 import io.concordat.engine.internal.execution.health.Trust.Agreement;
 import io.concordat.engine.internal.execution.health.Trust.Replay;
@@ -145,7 +145,7 @@ public final class Applier {
         this.runs = parts.runs;
         this.localReads = parts.localReads;
         this.readerPool = parts.node.readers;
-        GroupHealth health = parts.health;
+        ReplicaHealth health = parts.health;
         this.counters = health.counters;
         GroupLoops loops = parts.loops;
         NodeBuffers buffers = parts.node.buffers;

@@ -3,7 +3,7 @@ package io.concordat.engine.internal.execution.apply;
 import io.concordat.engine.internal.execution.usage.GroupUsage;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Thrown;
+import io.concordat.text.internal.Thrown;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

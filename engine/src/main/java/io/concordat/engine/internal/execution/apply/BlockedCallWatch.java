@@ -3,9 +3,9 @@ package io.concordat.engine.internal.execution.apply;
 import io.concordat.api.Condition;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineCalls.Call;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.order.loops.GroupLoops;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,7 +28,7 @@ public final class BlockedCallWatch {
     /** The next checkpoint makes up for a single missing one. */
     private static final int MISSED_CHECKPOINTS = 2;
 
-    private final GroupHealth health;
+    private final ReplicaHealth health;
     private final GroupLoops loops;
     private final Watched execution;
     private final List<Watched> all;
@@ -36,7 +36,7 @@ public final class BlockedCallWatch {
     private volatile boolean stopped;
 
     BlockedCallWatch(
-            GroupHealth health, GroupLoops loops, MachineCalls executing, MachineCalls hashing, MachineCalls saving) {
+            ReplicaHealth health, GroupLoops loops, MachineCalls executing, MachineCalls hashing, MachineCalls saving) {
         this.health = health;
         this.loops = loops;
         this.execution = new Watched(executing);

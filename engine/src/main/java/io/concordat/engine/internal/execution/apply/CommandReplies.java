@@ -7,7 +7,7 @@ import io.concordat.engine.internal.execution.BundleResult;
 import io.concordat.engine.internal.execution.ExecutedRuns;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.Sessions.SessionEvents;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.health.StateStanding;
 import io.concordat.engine.internal.execution.health.Trust.Use;
 import io.concordat.engine.internal.order.intake.ClientFrames;
@@ -35,7 +35,7 @@ final class CommandReplies {
 
     CommandReplies(
             ReplicaEpoch epoch,
-            GroupHealth health,
+            ReplicaHealth health,
             ExecutedRuns runs,
             Routes routes,
             Supplier<Effect.RoleChanged> role) {

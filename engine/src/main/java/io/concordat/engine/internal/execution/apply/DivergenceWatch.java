@@ -9,7 +9,7 @@ import io.concordat.engine.internal.execution.health.Conditions;
 import io.concordat.engine.internal.execution.health.Outvoted;
 import io.concordat.engine.internal.execution.health.Trust.Agreement;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;

@@ -12,7 +12,7 @@ import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.apply.WantedSnapshots.Reason;
 import io.concordat.engine.internal.execution.feed.ChangeFeed;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.health.StateStanding;
 import io.concordat.engine.internal.execution.health.Trust.Replay;
 import io.concordat.engine.internal.execution.health.Trust.Use;
@@ -29,7 +29,7 @@ import io.concordat.protocol.Event;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Set;
@@ -82,7 +82,7 @@ final class DueSnapshots {
 
     /** {@code ended} gets the outcome of each snapshot, on any thread. */
     DueSnapshots(
-            ReplicaEpoch epoch, GroupHealth health, GroupStorage storage, GroupLoops loops, Consumer<Event> ended) {
+            ReplicaEpoch epoch, ReplicaHealth health, GroupStorage storage, GroupLoops loops, Consumer<Event> ended) {
         HostSetup setup = epoch.setup();
         this.store = storage.store;
         this.standing = health.standing;

@@ -1,12 +1,12 @@
 package io.concordat.engine.internal.execution.apply;
 
+import io.concordat.api.internal.OutboxPage;
+import io.concordat.api.internal.OutboxRead;
+import io.concordat.api.internal.OutboxView;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.engine.internal.order.peers.PeerOutput;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
-import io.concordat.runtime.internal.OutboxPage;
-import io.concordat.runtime.internal.OutboxRead;
-import io.concordat.runtime.internal.OutboxView;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

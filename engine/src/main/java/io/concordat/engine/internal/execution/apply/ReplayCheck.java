@@ -2,7 +2,7 @@ package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.api.Condition;
 import io.concordat.batch.LogEntry;
-import io.concordat.change.internal.ReplaySettings;
+import io.concordat.change.internal.settings.ReplaySettings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.kept.GroupStorage;
 import io.concordat.engine.internal.change.start.ReplicaEpoch;
@@ -11,7 +11,7 @@ import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import io.concordat.engine.internal.execution.health.ConfirmedStates;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.health.StateStanding;
 import io.concordat.engine.internal.execution.health.Trust.Replay;
 import io.concordat.engine.internal.execution.health.Trust.Use;
@@ -19,7 +19,7 @@ import io.concordat.engine.internal.execution.readers.LocalReads;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
 import io.concordat.engine.internal.state.snapshot.LoadedSnapshot;
 import io.concordat.engine.internal.state.snapshot.Manifest;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class ReplayCheck {
     private static final Logger LOG = Logs.of(ReplayCheck.class);
 
     private final ReplicaEpoch epoch;
-    private final GroupHealth health;
+    private final ReplicaHealth health;
     private final GroupStorage storage;
     private final LocalReads localReads;
     private final HostSetup local;
@@ -66,7 +66,7 @@ public final class ReplayCheck {
             DueSnapshots snapshots,
             MachineCalls calls) {}
 
-    ReplayCheck(ReplicaEpoch epoch, GroupHealth health, GroupStorage storage, Parts parts) {
+    ReplayCheck(ReplicaEpoch epoch, ReplicaHealth health, GroupStorage storage, Parts parts) {
         this.epoch = epoch;
         this.health = health;
         this.storage = storage;

@@ -2,7 +2,7 @@ package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.TreeState;
-import io.concordat.runtime.internal.LargeStates;
+import io.concordat.pacing.internal.LargeStates;
 
 /**
  * The index that a snapshot must reach, so that a restart costs little more than loading it. A snapshot is

@@ -2,11 +2,11 @@ package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
-import io.concordat.change.internal.EtcdQuota;
+import io.concordat.change.internal.GroupUse;
+import io.concordat.change.internal.settings.EtcdQuota;
 import io.concordat.engine.internal.execution.StateLimit;
 import io.concordat.engine.internal.execution.StateUse;
-import io.concordat.memory.internal.GroupUse;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

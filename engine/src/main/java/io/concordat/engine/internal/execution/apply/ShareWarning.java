@@ -3,7 +3,7 @@ package io.concordat.engine.internal.execution.apply;
 import io.concordat.approval.internal.ConfigurationFacts;
 import io.concordat.change.internal.ClientNames;
 import io.concordat.change.internal.EpochStart;
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.parts.GroupLimits;
 import io.concordat.config.internal.ByteSizes;
 import io.concordat.engine.internal.execution.StateUse;
 import java.util.List;

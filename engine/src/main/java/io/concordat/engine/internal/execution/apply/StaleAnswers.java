@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.api.Outcome;
+import io.concordat.api.internal.OutboxRead;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.execution.GroupMachine;
@@ -9,7 +10,6 @@ import io.concordat.engine.internal.execution.health.StateStanding;
 import io.concordat.engine.internal.execution.health.Trust.Use;
 import io.concordat.engine.internal.execution.readers.LocalReads;
 import io.concordat.error.ErrorCode;
-import io.concordat.runtime.internal.OutboxRead;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.engine.internal.execution.MachineCalls;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.concurrent.Executor;
@@ -18,7 +18,7 @@ final class ViewThread implements Executor {
     private @Nullable Loop loop;
     private boolean stopped;
 
-    ViewThread(GroupHealth health, GroupLoops loops, String purpose) {
+    ViewThread(ReplicaHealth health, GroupLoops loops, String purpose) {
         this.loops = loops;
         this.purpose = purpose;
         this.calls = new MachineCalls(health.name, health.counters.failures);

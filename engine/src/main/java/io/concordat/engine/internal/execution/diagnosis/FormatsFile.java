@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.execution.diagnosis;
 
-import io.concordat.runtime.internal.LayoutFormat;
+import io.concordat.api.internal.LayoutFormat;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

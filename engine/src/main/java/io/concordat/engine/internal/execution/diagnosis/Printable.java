@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.execution.diagnosis;
 
+import io.concordat.api.internal.ReadableState.Decoder;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.runtime.internal.ReadableState.Decoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package io.concordat.engine.internal.execution.diagnosis;
 import io.concordat.api.Codec;
 import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.execution.MapFormat;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

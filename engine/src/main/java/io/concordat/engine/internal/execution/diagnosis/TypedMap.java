@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.execution.diagnosis;
 
+import io.concordat.api.internal.ReadableState.Decoder;
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.ReadableState.Decoder;
 
 /** How to read the entries of one typed map. Its keys begin with a scope of {@code scopeBytes}. */
 record TypedMap(String name, int scopeBytes, Decoder keys, Decoder values) {

@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.execution.diagnosis;
 
-import io.concordat.runtime.internal.LayoutFormat;
+import io.concordat.api.internal.LayoutFormat;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.execution.diagnosis;
 
+import io.concordat.api.internal.ReadableState.Decoder;
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.ReadableState.Decoder;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

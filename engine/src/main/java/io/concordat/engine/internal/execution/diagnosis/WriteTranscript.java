@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.execution.diagnosis;
 
+import io.concordat.api.internal.ReadableState.Decoder;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.diagnosis.WriteComparison.Call;
 import io.concordat.engine.internal.execution.diagnosis.WriteComparison.Write;
-import io.concordat.runtime.internal.ReadableState.Decoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;

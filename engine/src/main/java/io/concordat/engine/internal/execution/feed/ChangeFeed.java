@@ -1,11 +1,11 @@
 package io.concordat.engine.internal.execution.feed;
 
 import io.concordat.api.Changes;
+import io.concordat.api.internal.GapHandling;
 import io.concordat.change.internal.RemovedGroup;
-import io.concordat.feed.internal.GapHandling;
-import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.Thrown;
 import io.concordat.runtime.internal.Uninterruptibly;
+import io.concordat.text.internal.Logs;
+import io.concordat.text.internal.Thrown;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

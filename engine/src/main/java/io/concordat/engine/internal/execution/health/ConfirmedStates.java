@@ -10,7 +10,7 @@ import io.concordat.engine.internal.state.snapshot.Fingerprint;
 import io.concordat.engine.internal.state.snapshot.SmallFiles;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.execution.readers;
 
+import io.concordat.api.internal.ReadAhead;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.ReaderView;
-import io.concordat.runtime.internal.ReadAhead;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;

@@ -4,7 +4,7 @@ import io.concordat.api.View;
 import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.execution.MachineReader;
 import io.concordat.engine.internal.execution.ReaderView;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

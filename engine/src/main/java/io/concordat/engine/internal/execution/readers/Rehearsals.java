@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.execution.readers;
 
 import io.concordat.api.Command;
+import io.concordat.api.internal.ReadAhead;
 import io.concordat.batch.LogEntry;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.GroupMachine;
@@ -9,7 +10,6 @@ import io.concordat.engine.internal.execution.MachineReader;
 import io.concordat.engine.internal.execution.ReaderView;
 import io.concordat.engine.internal.execution.RehearsedCommand;
 import io.concordat.engine.internal.state.store.StoreState;
-import io.concordat.runtime.internal.ReadAhead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.concordat.engine.internal.execution.usage;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.ClientNames;
 import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;

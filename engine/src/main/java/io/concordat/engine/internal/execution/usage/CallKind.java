@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.execution.usage;
 
-import io.concordat.runtime.internal.ServedRequest;
+import io.concordat.api.internal.ServedRequest;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.execution.usage;
 
+import io.concordat.api.internal.ServedRequest;
 import io.concordat.bytes.Bytes;
 import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.internal.ServedRequest;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;

@@ -39,7 +39,7 @@ import io.concordat.engine.internal.state.snapshot.SnapshotStore;
 import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
-import io.concordat.runtime.internal.Thrown;
+import io.concordat.text.internal.Thrown;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.concordat.engine.internal.state.snapshot.SnapshotStore;
 import io.concordat.error.internal.Advice;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.LogTail;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

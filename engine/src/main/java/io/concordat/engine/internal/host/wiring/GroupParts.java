@@ -7,15 +7,15 @@ import io.concordat.engine.internal.change.kept.KeptSnapshots;
 import io.concordat.engine.internal.change.start.FirstEpochPeers;
 import io.concordat.engine.internal.change.start.OpenedGroup;
 import io.concordat.engine.internal.execution.ExecutedRuns;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.health.StateStanding;
 import io.concordat.engine.internal.execution.readers.LocalReads;
 import io.concordat.engine.internal.order.leading.LeaderMoves;
 import io.concordat.engine.internal.order.leading.Tenures;
 import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.engine.internal.order.peers.PeerOutput;
+import io.concordat.pacing.internal.Budget;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Budget;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ public final class GroupParts {
 
     public final NodeParts node;
     public final GroupLoops loops;
-    public final GroupHealth health;
+    public final ReplicaHealth health;
     public final GroupStorage storage;
     public final PeerOutput peers;
     public final FirstEpochPeers firstPeers;
@@ -45,7 +45,7 @@ public final class GroupParts {
         this.loops = new GroupLoops(node.loops, id, name);
         this.peers = peers;
         this.runs = new ExecutedRuns(node.buffers.recent);
-        this.health = new GroupHealth(
+        this.health = new ReplicaHealth(
                 name, new StateStanding(setup.disk(), loops.reading, id), node.storage.confirmed, this::fail);
         this.localReads =
                 new LocalReads(loops.of("apply"), loops.reading, setup.runtime().clock(), setup.limits());

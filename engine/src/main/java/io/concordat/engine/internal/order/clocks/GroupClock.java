@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.order.clocks;
 
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Membership.Member;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.engine.HostSetup;

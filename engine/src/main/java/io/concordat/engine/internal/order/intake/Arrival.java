@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.order.intake;
 
 import io.concordat.batch.Bundle;
-import io.concordat.runtime.internal.Budget;
+import io.concordat.pacing.internal.Budget;
 import io.concordat.transport.Transport.ClientConnection;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.health.GroupCounters;
 import io.concordat.error.ErrorCode;
-import io.concordat.runtime.internal.Budget;
+import io.concordat.pacing.internal.Budget;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

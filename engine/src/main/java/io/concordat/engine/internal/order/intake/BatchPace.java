@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.order.intake;
 
-import io.concordat.runtime.internal.Overlap;
+import io.concordat.pacing.internal.Overlap;
 
 /**
  * When a leader proposes a batch that is not full, unless {@link Overlap} permits it sooner. Each batch costs every

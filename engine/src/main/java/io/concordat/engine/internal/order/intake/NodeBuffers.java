@@ -2,7 +2,7 @@ package io.concordat.engine.internal.order.intake;
 
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.execution.RecentEntries;
-import io.concordat.runtime.internal.Budget;
+import io.concordat.pacing.internal.Budget;
 
 /** The memory that the groups of a node divide among them. Thread-safe. */
 public final class NodeBuffers {

@@ -3,7 +3,7 @@ package io.concordat.engine.internal.order.intake;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.internal.Work;
-import io.concordat.change.internal.UnexecutedCommands;
+import io.concordat.change.internal.settings.UnexecutedCommands;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
 import io.concordat.engine.internal.order.intake.WaitingClients.Need;

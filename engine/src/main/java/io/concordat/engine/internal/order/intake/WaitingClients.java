@@ -6,7 +6,7 @@ import io.concordat.batch.internal.Work;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.order.intake.SessionShares.Demand;
-import io.concordat.runtime.internal.Budget;
+import io.concordat.pacing.internal.Budget;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

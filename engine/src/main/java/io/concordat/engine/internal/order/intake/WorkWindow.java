@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.order.intake;
 
 import io.concordat.batch.internal.Work;
-import io.concordat.change.internal.UnexecutedCommands;
-import io.concordat.runtime.internal.Overlap;
+import io.concordat.change.internal.settings.UnexecutedCommands;
+import io.concordat.pacing.internal.Overlap;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.order.peers;
 
 import io.concordat.engine.internal.order.loops.SerialExecutor;
+import io.concordat.pacing.internal.PeerMemory;
 import io.concordat.runtime.HostRuntime;
-import io.concordat.runtime.internal.PeerMemory;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerReceiver.Flow;

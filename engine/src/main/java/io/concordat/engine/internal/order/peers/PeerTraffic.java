@@ -14,7 +14,7 @@ import io.concordat.engine.internal.state.snapshot.SnapshotMessage.SnapshotCodec
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.Message.Relevance;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerReceiver.Flow;

@@ -2,7 +2,7 @@ package io.concordat.engine.internal.order.peers;
 
 import io.concordat.engine.internal.order.loops.InlineTime;
 import io.concordat.engine.internal.order.loops.SerialExecutor;
-import io.concordat.runtime.internal.Budget;
+import io.concordat.pacing.internal.Budget;
 import io.concordat.transport.Transport.PeerReceiver.Flow;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;

@@ -12,7 +12,7 @@ import io.concordat.engine.internal.state.snapshot.Manifest;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.SnapshotMark;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

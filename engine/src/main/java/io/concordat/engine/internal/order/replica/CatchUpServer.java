@@ -20,7 +20,7 @@ import io.concordat.protocol.LogWrite.RecordKey;
 import io.concordat.protocol.LogWrite.RecordKind;
 import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -3,8 +3,8 @@ package io.concordat.engine.internal.order.replica;
 import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.execution.health.ConfirmedStates;
-import io.concordat.engine.internal.execution.health.GroupHealth;
 import io.concordat.engine.internal.execution.health.Outvoted;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.health.Trust.Use;
 import io.concordat.engine.internal.order.peers.PeerOutput;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfirmedSources {
     private final ReplicaEpoch epoch;
-    private final GroupHealth health;
+    private final ReplicaHealth health;
     private final PeerOutput peers;
     private final Applier applier;
     private final ConfirmedStates confirmed;
     private final SortedSet<Integer> sources = new TreeSet<>();
 
-    ConfirmedSources(ReplicaEpoch epoch, GroupHealth health, PeerOutput peers, Applier applier) {
+    ConfirmedSources(ReplicaEpoch epoch, ReplicaHealth health, PeerOutput peers, Applier applier) {
         this.epoch = epoch;
         this.health = health;
         this.peers = peers;

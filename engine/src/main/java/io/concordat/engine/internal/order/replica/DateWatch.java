@@ -1,15 +1,15 @@
 package io.concordat.engine.internal.order.replica;
 
 import io.concordat.api.Condition;
-import io.concordat.change.internal.DateTolerance;
-import io.concordat.change.internal.LocalOverrides;
+import io.concordat.change.internal.settings.DateTolerance;
+import io.concordat.change.internal.settings.LocalOverrides;
 import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.health.Conditions;
 import io.concordat.engine.internal.order.clocks.GroupClock;
 import io.concordat.protocol.Dates;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

@@ -3,7 +3,7 @@ package io.concordat.engine.internal.order.replica;
 import io.concordat.engine.internal.change.kept.GroupStorage;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.execution.apply.ApplyGate;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.disk.StorageException;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /** Carries out the effects of a step, in order. It runs within the step, so it must not step again. */
 final class EffectRunner implements Effect.Visitor {
     private final GroupStorage storage;
-    private final GroupHealth health;
+    private final ReplicaHealth health;
     private final ReplicaLoop replica;
     private final DurableProgress progress;
     private final ReplicaSnapshots snapshots;
@@ -60,7 +60,7 @@ final class EffectRunner implements Effect.Visitor {
 
     EffectRunner(
             GroupStorage storage,
-            GroupHealth health,
+            ReplicaHealth health,
             ReplicaLoop replica,
             Parts parts,
             Consumer<Effect.RoleChanged> roleChanged) {

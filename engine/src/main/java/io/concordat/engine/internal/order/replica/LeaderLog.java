@@ -1,11 +1,11 @@
 package io.concordat.engine.internal.order.replica;
 
 import io.concordat.change.internal.MemberNames;
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.health.GroupCounters;
 import io.concordat.protocol.Effect;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import org.slf4j.Logger;
 
 /** Logs one line for each new leader, and for each time this member gives up its leader. Keeps the reason. */

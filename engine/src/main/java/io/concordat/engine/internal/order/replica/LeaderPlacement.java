@@ -2,7 +2,7 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.change.internal.LeaderOrder;
 import io.concordat.change.internal.LeaderPriorities;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.order.intake.NodeBuffers;
@@ -14,7 +14,7 @@ import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

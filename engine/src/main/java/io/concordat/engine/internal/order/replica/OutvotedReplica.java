@@ -1,20 +1,20 @@
 package io.concordat.engine.internal.order.replica;
 
 import io.concordat.api.Condition;
-import io.concordat.change.internal.ReplaySettings;
+import io.concordat.change.internal.settings.ReplaySettings;
 import io.concordat.engine.internal.change.epoch.EpochMessage;
 import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.execution.feed.ChangeFeed;
-import io.concordat.engine.internal.execution.health.GroupHealth;
 import io.concordat.engine.internal.execution.health.Outvoted;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.health.StateStanding;
 import io.concordat.engine.internal.execution.health.Trust.Replay;
 import io.concordat.engine.internal.execution.health.Trust.Use;
 import io.concordat.engine.internal.order.loops.ReplicaLoop;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Protocol;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +39,7 @@ final class OutvotedReplica {
     private static final int UNPROVED_ROUNDS = 5;
 
     private final ReplicaEpoch epoch;
-    private final GroupHealth health;
+    private final ReplicaHealth health;
     private final ReplicaLoop replica;
     private final Protocol protocol;
     private final Applier applier;

@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.epoch.Learner;

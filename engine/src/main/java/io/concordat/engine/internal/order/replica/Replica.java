@@ -18,7 +18,7 @@ import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.execution.apply.ApplyGate;
 import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import io.concordat.engine.internal.execution.health.Conditions;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.host.wiring.GroupParts;
 import io.concordat.engine.internal.order.idle.Activity;
 import io.concordat.engine.internal.order.idle.IdleGroups;
@@ -55,7 +55,7 @@ import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.internal.GroupAccounts;
 import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import io.concordat.transport.Transport;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.List;
@@ -74,7 +74,7 @@ public final class Replica extends ReplicaLoop {
     private static final Logger LOG = Logs.of(Replica.class);
 
     public final ReplicaEpoch epoch;
-    private final GroupHealth health;
+    private final ReplicaHealth health;
     private final PeerIncarnations incarnations;
     private final FirstEpochPeers firstPeers;
     private final GroupStorage storage;

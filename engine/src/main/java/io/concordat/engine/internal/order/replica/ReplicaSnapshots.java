@@ -27,7 +27,7 @@ import io.concordat.protocol.LogWrite.RecordOp;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.internal.Invariant;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

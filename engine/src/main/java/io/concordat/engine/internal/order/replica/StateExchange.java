@@ -3,8 +3,8 @@ package io.concordat.engine.internal.order.replica;
 import io.concordat.engine.internal.change.epoch.EpochMessage;
 import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.apply.DivergenceWatch;
-import io.concordat.engine.internal.execution.health.GroupHealth;
 import io.concordat.engine.internal.execution.health.RepairPauses;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.health.StateStanding;
 import io.concordat.engine.internal.order.intake.Batcher;
 import io.concordat.engine.internal.order.loops.ReplicaLoop;
@@ -52,7 +52,7 @@ final class StateExchange {
 
     /** {@code peers} is called on the loop. */
     StateExchange(
-            ReplicaEpoch epoch, GroupHealth health, ReplicaLoop replica, Parts parts, SnapshotServer.Sender peers) {
+            ReplicaEpoch epoch, ReplicaHealth health, ReplicaLoop replica, Parts parts, SnapshotServer.Sender peers) {
         this.epoch = epoch;
         this.replica = replica;
         this.divergence = parts.divergence();

@@ -5,7 +5,7 @@ import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.order.peers.PeerIncarnations;
 import io.concordat.protocol.Protocol;
 import io.concordat.protocol.ProtocolStart.Recovery;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import org.slf4j.Logger;
 
 /**

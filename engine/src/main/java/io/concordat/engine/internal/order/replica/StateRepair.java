@@ -6,9 +6,9 @@ import io.concordat.engine.internal.change.kept.GroupStorage;
 import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.execution.apply.ApplyGate;
-import io.concordat.engine.internal.execution.health.GroupHealth;
 import io.concordat.engine.internal.execution.health.Outvoted;
 import io.concordat.engine.internal.execution.health.RepairPauses;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.health.StateStanding;
 import io.concordat.engine.internal.order.intake.DurableProgress;
 import io.concordat.engine.internal.order.loops.ReplicaLoop;
@@ -17,7 +17,7 @@ import io.concordat.engine.internal.state.snapshot.SnapshotFetch;
 import io.concordat.engine.internal.state.snapshot.SnapshotMessage;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ final class StateRepair {
     private static final Logger LOG = Logs.of(StateRepair.class);
 
     final ReplicaEpoch epoch;
-    final GroupHealth health;
+    final ReplicaHealth health;
     private final GroupStorage storage;
     final Applier applier;
     private final ReplicaLoop replica;
@@ -57,7 +57,7 @@ final class StateRepair {
 
     record Parts(PeerOutput peers, ApplyGate gate, DurableProgress log, ReplicaSnapshots snapshots) {}
 
-    StateRepair(ReplicaEpoch epoch, GroupHealth health, GroupStorage storage, ReplicaLoop replica, Parts parts) {
+    StateRepair(ReplicaEpoch epoch, ReplicaHealth health, GroupStorage storage, ReplicaLoop replica, Parts parts) {
         this.epoch = epoch;
         this.health = health;
         this.storage = storage;

@@ -3,21 +3,21 @@ package io.concordat.engine.internal.order.replica;
 import io.concordat.api.Condition;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.Release;
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.engine.internal.change.kept.GroupStorage;
 import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.apply.Applier;
 import io.concordat.engine.internal.execution.health.GroupCounters;
-import io.concordat.engine.internal.execution.health.GroupHealth;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.health.Trust;
 import io.concordat.engine.internal.log.LogWriter;
 import io.concordat.engine.internal.order.intake.Backpressure;
 import io.concordat.engine.internal.order.intake.ClientFrames;
 import io.concordat.engine.internal.order.peers.NodeCrypto;
+import io.concordat.pacing.internal.Budget;
 import io.concordat.protocol.Protocol;
-import io.concordat.runtime.internal.Budget;
-import io.concordat.runtime.internal.ControlCharacters;
+import io.concordat.text.internal.ControlCharacters;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.wire.ClientWire.StatusReply;
@@ -36,7 +36,7 @@ final class StatusReporter {
     private static final long MAX_WAIT_MILLIS = 60_000;
 
     private final ReplicaEpoch epoch;
-    private final GroupHealth health;
+    private final ReplicaHealth health;
     private final GroupStorage storage;
     private final NodeCrypto crypto;
     private final Applier applier;
@@ -56,7 +56,7 @@ final class StatusReporter {
     record Parts(Applier applier, ReplicaSnapshots snapshots, Backpressure backpressure, Readiness readiness) {}
 
     /** {@code readiness} is thread-safe, so that many requests do not load the replica's loop. */
-    StatusReporter(ReplicaEpoch epoch, GroupHealth health, GroupStorage storage, NodeCrypto crypto, Parts parts) {
+    StatusReporter(ReplicaEpoch epoch, ReplicaHealth health, GroupStorage storage, NodeCrypto crypto, Parts parts) {
         this.epoch = epoch;
         this.health = health;
         this.storage = storage;

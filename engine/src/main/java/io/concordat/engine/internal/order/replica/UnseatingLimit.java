@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.order.replica;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.AdminRequest;

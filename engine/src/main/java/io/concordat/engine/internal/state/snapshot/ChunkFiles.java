@@ -5,7 +5,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.log.disk.SnapshotFolder;
 import io.concordat.engine.internal.state.snapshot.Manifest.Chunk;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;

@@ -18,7 +18,7 @@ import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.SnapshotMark;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.internal.Invariant;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;

@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.state.snapshot;
 
-import io.concordat.runtime.internal.TransitClock;
+import io.concordat.pacing.internal.TransitClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

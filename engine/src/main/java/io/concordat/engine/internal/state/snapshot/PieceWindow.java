@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.state.snapshot;
 
-import io.concordat.runtime.internal.Allowance;
+import io.concordat.pacing.internal.Allowance;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -10,7 +10,7 @@ import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.log.disk.SnapshotFolder;
 import io.concordat.feed.internal.FeedBatch;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;

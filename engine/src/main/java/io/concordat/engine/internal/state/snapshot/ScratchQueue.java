@@ -2,7 +2,7 @@ package io.concordat.engine.internal.state.snapshot;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.state.snapshot;
 
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.state.snapshot;
 
-import io.concordat.runtime.internal.Allowance;
+import io.concordat.pacing.internal.Allowance;
 
 /**
  * Keeps one transfer within the rate that a source has for all groups of this node. A request that waited in the

@@ -12,7 +12,7 @@ import io.concordat.engine.internal.state.store.RunCounter;
 import io.concordat.engine.internal.state.store.StoreEntries;
 import io.concordat.engine.internal.state.store.StoreState;
 import io.concordat.error.ErrorCode;
-import io.concordat.runtime.internal.Thrown;
+import io.concordat.text.internal.Thrown;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;

@@ -2,9 +2,9 @@ package io.concordat.engine.internal.state.snapshot;
 
 import io.concordat.api.DurableStore.Summary;
 import io.concordat.bytes.Bytes;
+import io.concordat.pacing.internal.TransitClock;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
-import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.TransitClock;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -2,7 +2,7 @@ package io.concordat.engine.internal.state.snapshot;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Set;

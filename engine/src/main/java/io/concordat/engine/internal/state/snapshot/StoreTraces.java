@@ -7,7 +7,7 @@ import io.concordat.engine.internal.log.disk.SnapshotFolder;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.engine.internal.state.store.RunCounter;
 import io.concordat.error.ErrorCode;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Collection;

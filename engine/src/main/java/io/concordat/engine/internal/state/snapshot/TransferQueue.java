@@ -1,10 +1,10 @@
 package io.concordat.engine.internal.state.snapshot;
 
-import io.concordat.change.internal.LocalOverrides;
+import io.concordat.change.internal.settings.LocalOverrides;
 import io.concordat.config.Settings;
+import io.concordat.pacing.internal.Allowance;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Allowance;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -3,9 +3,9 @@ package io.concordat.engine.internal.state.store;
 import io.concordat.api.Codec;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
+import io.concordat.api.internal.ScopedView.ScopedState;
+import io.concordat.api.internal.WatchedState;
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.ScopedView.ScopedState;
-import io.concordat.runtime.internal.WatchedState;
 
 /**
  * A part of a store that a machine has got outside {@code open}. A restarted member may get the same part in {@code

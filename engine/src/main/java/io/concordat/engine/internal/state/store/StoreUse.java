@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.state.store;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.MoveTarget;
+import io.concordat.machine.internal.MoveTarget;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,6 @@ package io.concordat.engine.internal.change.approval;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
@@ -14,7 +13,8 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;

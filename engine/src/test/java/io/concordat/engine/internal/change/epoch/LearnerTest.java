@@ -9,7 +9,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;

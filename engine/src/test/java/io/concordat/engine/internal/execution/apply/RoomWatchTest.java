@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.GroupUse;
+import io.concordat.change.internal.parts.GroupLimits;
 import io.concordat.engine.internal.execution.StateLimit;
 import io.concordat.engine.internal.execution.StateUse;
-import io.concordat.memory.internal.GroupUse;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package io.concordat.engine.internal.execution.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.api.internal.ReadableState.Decoder;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.diagnosis.WriteComparison.Call;
 import io.concordat.engine.internal.execution.diagnosis.WriteComparison.Write;
-import io.concordat.runtime.internal.ReadableState.Decoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

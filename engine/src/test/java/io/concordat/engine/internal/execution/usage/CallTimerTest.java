@@ -2,8 +2,8 @@ package io.concordat.engine.internal.execution.usage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordat.api.internal.ServedRequest;
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.ServedRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

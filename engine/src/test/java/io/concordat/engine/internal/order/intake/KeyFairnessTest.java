@@ -9,7 +9,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.health.GroupCounters;
 import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
-import io.concordat.runtime.internal.Budget;
+import io.concordat.pacing.internal.Budget;
 import io.concordat.transport.wire.ClientWire;
 import java.io.IOException;
 import java.util.Collections;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.engine.internal.order.loops.InlineTime;
 import io.concordat.engine.internal.order.loops.SerialExecutor;
+import io.concordat.pacing.internal.Budget;
 import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.internal.Budget;
 import io.concordat.transport.Transport.PeerReceiver.Flow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

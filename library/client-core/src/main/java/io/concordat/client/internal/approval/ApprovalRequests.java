@@ -1,7 +1,6 @@
 package io.concordat.client.internal.approval;
 
 import io.concordat.approval.internal.Approvals;
-import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -9,6 +8,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.NodeOperations;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.client.ClientException;
 import io.concordat.client.PendingChange;
 import io.concordat.client.internal.Futures;

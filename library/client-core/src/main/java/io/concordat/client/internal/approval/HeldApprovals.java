@@ -1,15 +1,15 @@
 package io.concordat.client.internal.approval;
 
-import io.concordat.approval.internal.ApprovalRules;
 import io.concordat.approval.internal.Approvals;
+import io.concordat.approval.internal.ConfigurationDifference;
 import io.concordat.approval.internal.ConfigurationFacts;
-import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Hash;
 import io.concordat.change.Configuration;
-import io.concordat.change.ConfigurationDifference;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.ApprovalRules;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.Proposal;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.client.ApprovalsNeeded;
 import io.concordat.client.PendingChange;
 import io.concordat.client.internal.survey.Survey;

@@ -2,9 +2,9 @@ package io.concordat.client.internal.change;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
-import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeReport;
+import io.concordat.change.internal.parts.Abilities;
 import io.concordat.client.ClientException;
 import io.concordat.client.UpgradePlan;
 import io.concordat.client.internal.survey.Survey;

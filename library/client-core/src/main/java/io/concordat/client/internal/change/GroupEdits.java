@@ -2,10 +2,10 @@ package io.concordat.client.internal.change;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
-import io.concordat.change.internal.GroupRegistry;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.RestoreFloor;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.GroupRegistry;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.client.internal.survey.Survey;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -2,9 +2,9 @@ package io.concordat.client.internal.change;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
-import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.NodeReport;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Abilities;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.client.CodeVersion;
 import io.concordat.client.NodeVersions;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.concordat.client.internal.change;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
@@ -10,12 +9,13 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.Change;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.LocalOverrides;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
 import io.concordat.change.internal.SlowOpening;
+import io.concordat.change.internal.parts.Threshold;
+import io.concordat.change.internal.settings.LocalOverrides;
 import io.concordat.client.ApprovalsNeeded;
 import io.concordat.client.ClientException;
 import io.concordat.client.MemberProgress;

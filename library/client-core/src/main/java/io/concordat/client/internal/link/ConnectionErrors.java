@@ -6,7 +6,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

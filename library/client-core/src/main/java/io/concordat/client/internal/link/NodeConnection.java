@@ -4,7 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.client.internal.link.Messages.Answer;
 import io.concordat.error.ErrorCode;
-import io.concordat.runtime.internal.AnswerRoom;
+import io.concordat.pacing.internal.AnswerRoom;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientDialer;
 import java.util.concurrent.atomic.AtomicLong;

@@ -2,7 +2,7 @@ package io.concordat.client.internal.link;
 
 import io.concordat.api.Condition;
 import io.concordat.runtime.HostRuntime.Clock;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.concordat.client.internal.reads;
 
-import io.concordat.change.internal.CommandLimits;
 import io.concordat.change.internal.RemovedGroup;
+import io.concordat.change.internal.settings.CommandLimits;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.link.Backoff;

@@ -1,6 +1,6 @@
 package io.concordat.client.internal.reads;
 
-import io.concordat.runtime.internal.AnswerRoom;
+import io.concordat.pacing.internal.AnswerRoom;
 
 /**
  * Bounds the reads in flight to the group or to one node, by the bytes of their requests and expected answers. Once it

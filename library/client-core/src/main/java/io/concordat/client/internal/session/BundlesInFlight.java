@@ -2,13 +2,13 @@ package io.concordat.client.internal.session;
 
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
-import io.concordat.change.internal.CommandLimits;
+import io.concordat.change.internal.settings.CommandLimits;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.LateAnswers;
 import io.concordat.client.internal.link.Messages;
 import io.concordat.client.internal.link.SentBundle;
-import io.concordat.runtime.internal.Overlap;
+import io.concordat.pacing.internal.Overlap;
 import io.concordat.transport.Frame;
 import java.util.ArrayList;
 import java.util.List;

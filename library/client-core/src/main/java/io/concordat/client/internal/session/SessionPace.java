@@ -6,7 +6,7 @@ import io.concordat.client.internal.link.Backoff;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.client.internal.link.SentBundle;
-import io.concordat.runtime.internal.Overlap;
+import io.concordat.pacing.internal.Overlap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.approval.internal.Approvals;
-import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
@@ -12,7 +11,8 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.Proposal;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.client.ApprovalsNeeded;
 import io.concordat.client.internal.survey.Survey;
 import io.concordat.config.Settings;

@@ -1,6 +1,7 @@
 package io.concordat.remote.internal.connection;
 
 import io.concordat.api.CallObserver;
+import io.concordat.api.internal.FallbackObserver;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.core.ClientCore;
@@ -9,7 +10,6 @@ import io.concordat.client.internal.group.ClientShutdown;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClientIdentity;
 import io.concordat.files.ClusterFile;
-import io.concordat.runtime.internal.FallbackObserver;
 import io.concordat.runtime.internal.OwnedThreads;
 import java.nio.file.Path;
 import java.time.Duration;

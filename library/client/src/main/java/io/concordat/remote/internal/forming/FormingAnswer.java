@@ -9,7 +9,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
-import io.concordat.net.ClusterSecret;
+import io.concordat.net.internal.keys.ClusterSecret;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;

@@ -4,7 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochMembers;
 import io.concordat.change.internal.MemberIdentity;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.crypto.Signer;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.MemberSeal;

@@ -5,7 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.net.internal.text.SavedText;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;

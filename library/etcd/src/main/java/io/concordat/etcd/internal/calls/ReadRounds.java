@@ -1,7 +1,7 @@
 package io.concordat.etcd.internal.calls;
 
 import io.concordat.etcd.internal.state.EtcdError;
-import io.concordat.runtime.internal.Overlap;
+import io.concordat.pacing.internal.Overlap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

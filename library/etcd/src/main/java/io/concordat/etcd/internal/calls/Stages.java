@@ -6,7 +6,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Setback;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;

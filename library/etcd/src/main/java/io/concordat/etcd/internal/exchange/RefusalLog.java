@@ -2,7 +2,7 @@ package io.concordat.etcd.internal.exchange;
 
 import io.concordat.api.Outcome;
 import io.concordat.error.internal.Setback;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package io.concordat.etcd.internal.legacy;
 
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 

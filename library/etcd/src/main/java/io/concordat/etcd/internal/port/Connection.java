@@ -1,8 +1,8 @@
 package io.concordat.etcd.internal.port;
 
-import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.PortBudget;
-import io.concordat.runtime.internal.PortBudget.Use;
+import io.concordat.pacing.internal.PortBudget;
+import io.concordat.pacing.internal.PortBudget.Use;
+import io.concordat.text.internal.Logs;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;

@@ -1,7 +1,7 @@
 package io.concordat.etcd.internal.port;
 
-import io.concordat.runtime.internal.DescriptorBudget;
-import io.concordat.runtime.internal.DescriptorBudget.Port;
+import io.concordat.platform.internal.DescriptorBudget;
+import io.concordat.platform.internal.DescriptorBudget.Port;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

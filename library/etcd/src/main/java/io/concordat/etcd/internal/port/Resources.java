@@ -1,6 +1,6 @@
 package io.concordat.etcd.internal.port;
 
-import io.concordat.runtime.internal.PortBudget;
+import io.concordat.pacing.internal.PortBudget;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 

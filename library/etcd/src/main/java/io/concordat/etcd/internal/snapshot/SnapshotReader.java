@@ -6,7 +6,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.internal.EtcdQuota;
+import io.concordat.change.internal.settings.EtcdQuota;
 import io.concordat.config.Settings;
 import io.concordat.etcd.internal.state.Accounts;
 import io.concordat.etcd.internal.state.EtcdException;

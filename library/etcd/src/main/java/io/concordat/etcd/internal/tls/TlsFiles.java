@@ -5,7 +5,7 @@ import io.concordat.net.internal.certificate.CredentialFiles;
 import io.concordat.net.internal.certificate.RenewedFiles;
 import io.concordat.net.internal.certificate.SoleIdentity;
 import io.concordat.net.internal.certificate.TlsCredentials;
-import io.concordat.runtime.internal.JdkProviders;
+import io.concordat.platform.internal.JdkProviders;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;

@@ -1,14 +1,14 @@
 package io.concordat.node.internal.code;
 
-import io.concordat.approval.internal.ApprovalRules;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.ApprovalRules;
 import io.concordat.change.internal.FrameLimits;
-import io.concordat.change.internal.GroupLimits;
 import io.concordat.change.internal.LeaderPriorities;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.GroupLimits;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;

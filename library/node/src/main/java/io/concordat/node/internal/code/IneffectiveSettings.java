@@ -1,7 +1,7 @@
 package io.concordat.node.internal.code;
 
-import io.concordat.change.internal.EtcdQuota;
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.parts.GroupLimits;
+import io.concordat.change.internal.settings.EtcdQuota;
 import io.concordat.config.Settings;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;

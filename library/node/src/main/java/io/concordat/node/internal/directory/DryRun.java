@@ -4,7 +4,7 @@ import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Advice;
 import io.concordat.files.FileErrors;
-import io.concordat.runtime.internal.PartialFile;
+import io.concordat.platform.internal.PartialFile;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.concordat.node.internal.directory;
 
 import io.concordat.change.internal.FrameLimits;
-import io.concordat.change.internal.PbftDefences;
-import io.concordat.change.internal.ReplaySettings;
+import io.concordat.change.internal.settings.PbftDefences;
+import io.concordat.change.internal.settings.ReplaySettings;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile.GroupEntry;

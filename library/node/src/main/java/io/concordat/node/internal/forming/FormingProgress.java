@@ -2,7 +2,7 @@ package io.concordat.node.internal.forming;
 
 import io.concordat.client.ClientException;
 import io.concordat.error.ErrorCode;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -11,7 +11,7 @@ import io.concordat.node.internal.directory.EpochFiles;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.remote.internal.forming.FormSettings;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

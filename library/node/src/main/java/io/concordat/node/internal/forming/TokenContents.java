@@ -4,7 +4,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Invitation;
 import io.concordat.files.ClusterFile;
-import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.keys.Ed25519Key;
 import java.time.Instant;
 import java.util.Objects;
 

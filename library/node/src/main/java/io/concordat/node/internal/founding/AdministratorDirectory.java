@@ -7,7 +7,7 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.files.NodeFile;
 import io.concordat.node.internal.directory.NewHome;
 import io.concordat.remote.ClientLines;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

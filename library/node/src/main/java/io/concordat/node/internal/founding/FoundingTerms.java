@@ -5,7 +5,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.RestoreFloor;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
 import io.concordat.error.ErrorCode;

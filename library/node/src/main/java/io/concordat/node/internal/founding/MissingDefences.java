@@ -1,9 +1,9 @@
 package io.concordat.node.internal.founding;
 
-import io.concordat.approval.internal.Threshold;
-import io.concordat.change.internal.PbftDefences;
-import io.concordat.change.internal.Rotation;
-import io.concordat.change.internal.UnexecutedCommands;
+import io.concordat.change.internal.parts.Threshold;
+import io.concordat.change.internal.settings.PbftDefences;
+import io.concordat.change.internal.settings.Rotation;
+import io.concordat.change.internal.settings.UnexecutedCommands;
 import io.concordat.config.Settings;
 import java.util.ArrayList;
 import java.util.List;

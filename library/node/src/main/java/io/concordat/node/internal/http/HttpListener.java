@@ -2,10 +2,10 @@ package io.concordat.node.internal.http;
 
 import io.concordat.error.internal.Causes;
 import io.concordat.node.internal.http.SingleRequest.Answer;
-import io.concordat.runtime.internal.DescriptorBudget;
-import io.concordat.runtime.internal.DescriptorBudget.Port;
+import io.concordat.pacing.internal.PortBudget;
+import io.concordat.platform.internal.DescriptorBudget;
+import io.concordat.platform.internal.DescriptorBudget.Port;
 import io.concordat.runtime.internal.OwnedThreads;
-import io.concordat.runtime.internal.PortBudget;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -1,6 +1,7 @@
 package io.concordat.node.internal.http;
 
 import io.concordat.api.Condition;
+import io.concordat.api.internal.StatusConditions;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -13,8 +14,7 @@ import io.concordat.node.internal.http.SingleRequest.Answer;
 import io.concordat.node.internal.json.Json;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.meters.DiskSpace;
-import io.concordat.runtime.internal.PortBudget;
-import io.concordat.runtime.internal.StatusConditions;
+import io.concordat.pacing.internal.PortBudget;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;

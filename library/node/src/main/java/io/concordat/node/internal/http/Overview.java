@@ -1,5 +1,6 @@
 package io.concordat.node.internal.http;
 
+import io.concordat.api.internal.StatusConditions;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.Roster;
@@ -8,7 +9,6 @@ import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.Redundancy;
 import io.concordat.node.internal.json.Json;
 import io.concordat.node.internal.meters.DiskSpace;
-import io.concordat.runtime.internal.StatusConditions;
 import io.concordat.transport.wire.CertificateWire.CertificateStatus;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.netty.util.NetUtil;

@@ -1,8 +1,8 @@
 package io.concordat.node.internal.http;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.Logs;
-import io.concordat.runtime.internal.PortBudget;
+import io.concordat.pacing.internal.PortBudget;
+import io.concordat.text.internal.Logs;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;

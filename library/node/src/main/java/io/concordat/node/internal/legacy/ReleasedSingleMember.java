@@ -9,20 +9,18 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
-import io.concordat.change.internal.Revisions;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.NodeFile;
-import io.concordat.node.internal.local.LocalCluster;
-import io.concordat.node.internal.local.SingleMemberFile;
+import io.concordat.node.internal.directory.LocalCluster;
+import io.concordat.node.internal.directory.SingleMemberFile;
 import io.concordat.storage.DataDirectory;
-import io.concordat.storage.DurableFiles;
 import io.concordat.storage.RocksDisk;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,29 +30,7 @@ import java.util.TreeMap;
  * without an entry, and no entry is rewritten. The first start converts the directory.
  */
 public final class ReleasedSingleMember {
-    private static final int ADMIN_LINE = 5;
-
     private ReleasedSingleMember() {}
-
-    /** The epoch in which the logs begin, given the lines of the member's file. */
-    public static int genesisEpoch(List<String> lines) {
-        return wrote(lines) ? 1 : 0;
-    }
-
-    /** The lines of the member's file in the present format. An old file has no key of an administrator. */
-    public static List<String> presentLines(List<String> lines) {
-        if (!wrote(lines)) {
-            return lines;
-        }
-        List<String> present = new ArrayList<>(lines);
-        present.set(0, SingleMemberFile.FORMAT + Revisions.OLDEST);
-        present.add(Math.min(ADMIN_LINE, lines.size()), Ed25519Signer.newSeed().toHex());
-        return present;
-    }
-
-    private static boolean wrote(List<String> lines) {
-        return !lines.isEmpty() && lines.get(0).equals(SingleMemberFile.FORMAT + 1);
-    }
 
     /** {@code next}: the configuration of epoch 1. */
     public static EpochHistory history(LocalCluster cluster, Configuration next, int group) {

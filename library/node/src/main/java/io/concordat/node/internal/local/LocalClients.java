@@ -16,7 +16,7 @@ import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.crypto.Verifier.Ed25519Verifier;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigKeys;
-import io.concordat.net.Ed25519Key;
+import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.remote.internal.Protocols;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.transport.Transport.ClientDialer;

@@ -1,6 +1,6 @@
 package io.concordat.node.internal.local;
 
-import io.concordat.change.internal.CommandLimits;
+import io.concordat.change.internal.settings.CommandLimits;
 import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKeys;
@@ -8,6 +8,7 @@ import io.concordat.files.ConfigRefused;
 import io.concordat.memory.internal.Consequences;
 import io.concordat.memory.internal.LimitLog;
 import io.concordat.memory.internal.MemoryPlan;
+import io.concordat.node.internal.directory.LocalCluster;
 import io.concordat.transport.internal.InProcessNetwork;
 import java.util.List;
 

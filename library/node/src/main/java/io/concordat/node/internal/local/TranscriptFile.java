@@ -8,7 +8,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.execution.SkipsTime.Skipped;
 import io.concordat.engine.internal.execution.diagnosis.DiagnosedMachine;
 import io.concordat.engine.internal.execution.diagnosis.WriteTranscript;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.concordat.node.internal.member;
 
 import io.concordat.change.Configuration;
 import io.concordat.engine.internal.execution.feed.ChangeFeed;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,9 +1,9 @@
 package io.concordat.node.internal.member;
 
 import io.concordat.api.LeaderTask;
+import io.concordat.api.internal.FailedAfterProgress;
 import io.concordat.node.internal.process.NodeShutdown;
-import io.concordat.runtime.internal.FailedAfterProgress;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;

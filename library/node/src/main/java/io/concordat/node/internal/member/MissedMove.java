@@ -10,7 +10,7 @@ import io.concordat.files.HostAddress;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.internal.connection.KnownCluster;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;

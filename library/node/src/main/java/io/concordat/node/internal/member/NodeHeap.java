@@ -5,7 +5,7 @@ import io.concordat.config.Settings;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
 import io.concordat.memory.internal.HeapDemand;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

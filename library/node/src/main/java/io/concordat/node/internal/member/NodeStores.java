@@ -2,12 +2,12 @@ package io.concordat.node.internal.member;
 
 import io.concordat.api.StateMachine;
 import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
+import io.concordat.machine.internal.MachineOnDisk;
 import io.concordat.node.RocksDbStore;
 import io.concordat.node.RocksDbStores;
-import io.concordat.runtime.internal.MachineOnDisk;
 import io.concordat.storage.DataDirectory;
-import io.concordat.storage.DataFiles;
-import io.concordat.storage.DurableFiles;
+import io.concordat.storage.internal.files.DataFiles;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

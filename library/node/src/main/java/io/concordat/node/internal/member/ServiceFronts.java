@@ -15,7 +15,7 @@ import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.net.NettyTransport;
 import io.concordat.net.internal.certificate.CertificateWatch;
 import io.concordat.node.internal.process.NodeShutdown;
-import io.concordat.runtime.internal.PortBudget;
+import io.concordat.pacing.internal.PortBudget;
 import io.concordat.services.Services;
 import io.concordat.services.internal.catalog.ServiceCatalog;
 import java.net.InetSocketAddress;

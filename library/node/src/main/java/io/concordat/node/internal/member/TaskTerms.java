@@ -1,7 +1,7 @@
 package io.concordat.node.internal.member;
 
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.error.internal.Advice;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

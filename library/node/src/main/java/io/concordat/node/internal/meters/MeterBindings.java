@@ -4,7 +4,7 @@ import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.execution.usage.NodeUsage;
 import io.concordat.engine.internal.host.ReplicaHost;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.runtime.internal.Logs;
+import io.concordat.text.internal.Logs;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.concordat.node.internal.meters;
 
-import static io.concordat.runtime.internal.ControlCharacters.escape;
+import static io.concordat.text.internal.ControlCharacters.escape;
 
 import io.concordat.engine.internal.execution.usage.NodeUsage;
 import io.micrometer.core.instrument.FunctionCounter;

@@ -1,8 +1,8 @@
 package io.concordat.node.internal.process;
 
-import io.concordat.runtime.internal.Logs;
 import io.concordat.runtime.internal.ThreadRuntime;
 import io.concordat.runtime.internal.Uninterruptibly;
+import io.concordat.text.internal.Logs;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,10 +1,10 @@
 package io.concordat.node.internal.restore;
 
-import io.concordat.approval.internal.ApprovalRules;
 import io.concordat.approval.internal.ConfigurationFacts;
-import io.concordat.approval.internal.Threshold;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.ApprovalRules;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.files.ConfigRefused;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,9 +10,9 @@ import io.concordat.engine.internal.host.restore.LogReplay;
 import io.concordat.engine.internal.log.disk.StorageException;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.machine.internal.MachineOnDisk;
 import io.concordat.node.internal.code.FirstConfiguration;
 import io.concordat.node.internal.code.MachineCatalog;
-import io.concordat.runtime.internal.MachineOnDisk;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 

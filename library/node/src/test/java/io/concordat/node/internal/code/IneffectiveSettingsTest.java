@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.change.internal.EtcdQuota;
+import io.concordat.change.internal.settings.EtcdQuota;
 import io.concordat.config.Settings;
 import io.concordat.files.ConfigRefused;
 import io.concordat.node.ClusterInit;

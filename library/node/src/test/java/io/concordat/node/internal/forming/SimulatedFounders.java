@@ -2,7 +2,7 @@ package io.concordat.node.internal.forming;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.NodeEntry;

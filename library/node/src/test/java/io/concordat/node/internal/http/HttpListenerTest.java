@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.config.Limits;
 import io.concordat.node.internal.process.PortAllocator;
-import io.concordat.runtime.internal.PortBudget;
+import io.concordat.pacing.internal.PortBudget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,7 +3,7 @@ package io.concordat.node.internal.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.LeaderTask;
-import io.concordat.runtime.internal.FailedAfterProgress;
+import io.concordat.api.internal.FailedAfterProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
-import io.concordat.runtime.internal.Providers;
+import io.concordat.platform.internal.Providers;
 import io.concordat.services.Services;
 import io.concordat.services.counter.CounterMessages;
 import io.concordat.services.counter.state.Counters;

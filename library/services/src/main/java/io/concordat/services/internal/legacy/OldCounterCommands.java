@@ -2,7 +2,7 @@ package io.concordat.services.internal.legacy;
 
 import io.concordat.api.Command;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.services.counter.CounterMessages;
 import io.concordat.services.counter.CounterMessages.CounterCommand;
 

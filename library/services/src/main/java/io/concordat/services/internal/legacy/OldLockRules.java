@@ -4,6 +4,7 @@ import io.concordat.api.Command;
 import io.concordat.api.Expiry;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.services.internal.legacy.formats.FirstRevisionLockRecords;
 import io.concordat.services.lock.LockMessages.LockLimits;
 import io.concordat.services.lock.LockMessages.LockReply;
 import io.concordat.services.lock.state.LockRules;

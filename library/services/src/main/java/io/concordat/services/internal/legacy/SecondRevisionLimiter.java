@@ -2,12 +2,13 @@ package io.concordat.services.internal.legacy;
 
 import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.services.limiter.RateLimit;
 import io.concordat.services.limiter.state.Bucket;
 import io.concordat.services.limiter.state.LimiterRules;
 import io.concordat.services.limiter.state.Usage;
 import io.concordat.services.limiter.state.UsageTable;
+import io.concordat.services.limiter.state.legacy.SecondRevisionBuckets;
 import org.jspecify.annotations.Nullable;
 
 /** The limiter before engine revision 3: no leases, and one bucket that continues under the limit of each request. */

@@ -2,7 +2,7 @@ package io.concordat.services.internal.legacy;
 
 import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.services.limiter.state.LimiterRules;
 
 /** The limiter before engine revision 4: it has no command for Envoy's descriptors, and so no debts. */

@@ -6,6 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.services.limiter.LimiterMessages.LimiterRequest;
 import io.concordat.services.limiter.RateLimit;
+import io.concordat.services.limiter.internal.BucketRules;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;

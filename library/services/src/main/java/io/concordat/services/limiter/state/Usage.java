@@ -1,6 +1,7 @@
 package io.concordat.services.limiter.state;
 
 import io.concordat.services.limiter.RateLimit;
+import io.concordat.services.limiter.internal.BucketRules;
 import io.concordat.services.limiter.internal.Lease;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,7 +4,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.services.internal.legacy.SecondRevisionBuckets;
+import io.concordat.services.limiter.state.legacy.SecondRevisionBuckets;
 import java.util.List;
 
 /** How a {@link Usage} is stored. */

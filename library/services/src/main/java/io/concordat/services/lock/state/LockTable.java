@@ -6,7 +6,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.runtime.internal.Invariant;
-import io.concordat.services.internal.legacy.FirstRevisionLockRecords;
+import io.concordat.services.internal.legacy.formats.FirstRevisionLockRecords;
 import io.concordat.services.lock.LockMessages.LockOwner;
 import io.concordat.services.lock.state.Lock.Hold;
 import io.concordat.services.lock.state.Lock.OwnerState;

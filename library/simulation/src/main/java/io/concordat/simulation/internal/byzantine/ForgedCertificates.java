@@ -9,7 +9,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochUpdate;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.HandoverCertificate;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Membership;
 import io.concordat.config.Settings;
 import io.concordat.engine.HostSetup;

@@ -5,7 +5,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.client.ClientSession;
 import io.concordat.client.internal.StatePoint;
 import io.concordat.client.internal.change.Administration;

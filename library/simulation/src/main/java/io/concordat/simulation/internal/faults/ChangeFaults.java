@@ -1,9 +1,9 @@
 package io.concordat.simulation.internal.faults;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.clients.GuestClient;
 import io.concordat.simulation.internal.clients.SimulatedAdministrator;

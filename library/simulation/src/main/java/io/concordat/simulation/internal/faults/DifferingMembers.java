@@ -4,7 +4,7 @@ import io.concordat.api.Condition;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.parts.GroupLimits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;

@@ -1,8 +1,8 @@
 package io.concordat.simulation.internal.faults;
 
 import io.concordat.change.GroupDefinition;
-import io.concordat.change.internal.DateTolerance;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
+import io.concordat.change.internal.settings.DateTolerance;
 import io.concordat.client.internal.change.Administration;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.SimulationResult.InjectedFault;

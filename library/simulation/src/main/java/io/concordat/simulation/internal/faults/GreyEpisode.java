@@ -7,7 +7,7 @@ import io.concordat.api.Outcome;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.LeaderOrder;
-import io.concordat.change.internal.Rotation;
+import io.concordat.change.internal.settings.Rotation;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.simulation.internal.clients.SimulatedClient;

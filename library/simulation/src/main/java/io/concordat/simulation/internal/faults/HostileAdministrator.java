@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.faults;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
@@ -13,6 +12,7 @@ import io.concordat.change.internal.Change;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.client.internal.change.Administration;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;

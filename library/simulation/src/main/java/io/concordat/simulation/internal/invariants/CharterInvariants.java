@@ -3,7 +3,7 @@ package io.concordat.simulation.internal.invariants;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Right;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.invariants;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
@@ -15,8 +14,9 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.Change;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.Handover;
-import io.concordat.change.internal.PbftDefences;
 import io.concordat.change.internal.Ready;
+import io.concordat.change.internal.parts.Threshold;
+import io.concordat.change.internal.settings.PbftDefences;
 import io.concordat.crypto.Verifier;
 import io.concordat.protocol.LogWrite.LogTail;
 import io.concordat.protocol.PromiseRules.DurableImage;

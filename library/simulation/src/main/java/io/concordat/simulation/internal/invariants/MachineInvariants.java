@@ -2,13 +2,13 @@ package io.concordat.simulation.internal.invariants;
 
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
+import io.concordat.api.internal.ReadableState.Decoder;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.SkipsTime.Skipped;
 import io.concordat.engine.internal.execution.diagnosis.DiagnosedMachine;
 import io.concordat.engine.internal.execution.diagnosis.EarlierCommands;
 import io.concordat.engine.internal.execution.diagnosis.FailedCall;
 import io.concordat.engine.internal.execution.diagnosis.WriteComparison;
-import io.concordat.runtime.internal.ReadableState.Decoder;
 import io.concordat.simulation.SimulationResult.Violation;
 import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.machines.IntendedFailure;

@@ -1,7 +1,7 @@
 package io.concordat.simulation.internal.machines;
 
 import io.concordat.api.StateMachine;
-import io.concordat.runtime.internal.MachineOnDisk;
+import io.concordat.machine.internal.MachineOnDisk;
 import java.util.function.Supplier;
 
 /** The result of {@code Simulation.onDisk}. A plan recognizes it by its type, without making a machine. */

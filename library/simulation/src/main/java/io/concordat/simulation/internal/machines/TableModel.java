@@ -1,7 +1,7 @@
 package io.concordat.simulation.internal.machines;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.simulation.Workload;
 import java.util.Map;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.Handover;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;

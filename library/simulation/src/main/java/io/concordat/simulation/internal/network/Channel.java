@@ -1,7 +1,7 @@
 package io.concordat.simulation.internal.network;
 
+import io.concordat.pacing.internal.AnswerRoom;
 import io.concordat.runtime.HostRuntime.RandomSource;
-import io.concordat.runtime.internal.AnswerRoom;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.ProcessCpu.Work;
 import io.concordat.simulation.internal.time.VirtualTime;

@@ -1,7 +1,6 @@
 package io.concordat.simulation.internal.network;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.runtime.internal.UploadWatch;
 import io.concordat.simulation.internal.network.SimulatedNetwork.NodeEndpoint;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.ProcessCpu;
@@ -10,6 +9,7 @@ import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.Transport.ClientDialer;
+import io.concordat.transport.internal.UploadWatch;
 import java.util.concurrent.Executor;
 
 /** A connection between the incarnations of a client and a node. It is reliable and in order until it ends. */

@@ -1,8 +1,8 @@
 package io.concordat.simulation.internal.plan;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.change.internal.ChangeRules;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.concordat.simulation.internal.plan;
 
-import io.concordat.approval.internal.Threshold;
-import io.concordat.change.internal.GroupLimits;
+import io.concordat.change.internal.parts.GroupLimits;
+import io.concordat.change.internal.parts.Threshold;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;

@@ -1,10 +1,10 @@
 package io.concordat.simulation.internal.plan;
 
-import io.concordat.change.internal.DateTolerance;
 import io.concordat.change.internal.LeaderPriorities;
-import io.concordat.change.internal.PbftDefences;
-import io.concordat.change.internal.Rotation;
-import io.concordat.change.internal.UnexecutedCommands;
+import io.concordat.change.internal.settings.DateTolerance;
+import io.concordat.change.internal.settings.PbftDefences;
+import io.concordat.change.internal.settings.Rotation;
+import io.concordat.change.internal.settings.UnexecutedCommands;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;

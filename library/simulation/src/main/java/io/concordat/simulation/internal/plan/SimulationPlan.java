@@ -2,9 +2,9 @@ package io.concordat.simulation.internal.plan;
 
 import io.concordat.DiskMachines;
 import io.concordat.api.StateMachine;
+import io.concordat.change.internal.settings.AgreedLimits;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
-import io.concordat.config.internal.AgreedLimits;
 import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.simulation.ByzantineBehaviour;

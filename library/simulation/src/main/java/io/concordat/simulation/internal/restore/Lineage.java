@@ -8,7 +8,7 @@ import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.RestoreFloor;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.group.ClientGroup;

@@ -2,10 +2,10 @@ package io.concordat.simulation.internal.restore;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
-import io.concordat.change.internal.Abilities;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.EpochStart;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Abilities;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.crypto.Signer;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.HostSetup.HostedGroup;

@@ -1,6 +1,5 @@
 package io.concordat.simulation.internal.world;
 
-import io.concordat.approval.internal.Threshold;
 import io.concordat.batch.GroupContext;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
@@ -8,8 +7,9 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.PbftDefences;
-import io.concordat.change.internal.Revisions;
+import io.concordat.change.internal.parts.Revisions;
+import io.concordat.change.internal.parts.Threshold;
+import io.concordat.change.internal.settings.PbftDefences;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.runtime.HostRuntime.RandomSource;

@@ -1,0 +1,74 @@
+package io.concordat.api.internal;
+
+import io.concordat.text.internal.Logs;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * What request ids and outboxes need from the engine during a call of their machine. The answers are equal on all
+ * replicas, so they may decide a result.
+ */
+public interface EngineCall {
+    /** For a context that a program has made itself, as in a unit test. */
+    EngineCall NONE = new EngineCall() {
+        private final AtomicBoolean warned = new AtomicBoolean();
+
+        @Override
+        public long floor() {
+            warn();
+            return 0;
+        }
+
+        @Override
+        public long excessGrowth() {
+            return 0;
+        }
+
+        @Override
+        public void hide() {
+            warn();
+        }
+
+        @Override
+        public void show() {}
+
+        @Override
+        public boolean reachesListeners() {
+            return true;
+        }
+
+        private void warn() {
+            if (!warned.getAndSet(true)) {
+                Logs.of(EngineCall.class)
+                        .warn("StateRequests or StateOutbox got a Command or Expiry that the node did not make. So"
+                                + " repeats reach listeners, and numbers of messages can repeat after a restore."
+                                + " Outside unit tests, pass the original context, and not a wrapper.");
+            }
+        }
+    };
+
+    static EngineCall of(Object context) {
+        if (context instanceof WrappedCall wrapper) {
+            return of(wrapper.wrapped());
+        }
+        return context instanceof EngineCall call ? call : NONE;
+    }
+
+    /** A lost cluster, or a removed group of this name, may have used the numbers up to this one. */
+    long floor();
+
+    /** How many bytes the command has added so far, if a limit of the state forbids that; otherwise 0. */
+    long excessGrowth();
+
+    /** Keeps the command or timer from listeners, unless it also calls {@link #show}. */
+    void hide();
+
+    /** The command has made a change that listeners must get, even if another part of it was a repeat. */
+    void show();
+
+    boolean reachesListeners();
+
+    /** Makes a write that is no change for listeners. Unlike {@link #hide}, it hides nothing else of the call. */
+    default void writeUnnoticed(Runnable write) {
+        write.run();
+    }
+}

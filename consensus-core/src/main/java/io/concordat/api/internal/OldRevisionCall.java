@@ -1,0 +1,38 @@
+package io.concordat.api.internal;
+
+import io.concordat.change.internal.parts.Revisions;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a codec that the current thread works for a log in which a library has decided about irregular bytes. It
+ * travels with the thread, because the user's code calls codecs wherever it likes, and knows nothing of revisions.
+ *
+ * @param irregular is told what is irregular about bytes that another version of the library may have read otherwise
+ */
+public record OldRevisionCall(int revision, Consumer<String> irregular) {
+    /** From the next engine revision on, irregular bytes are refused. */
+    public static final int LAST_REVISION = Revisions.REGULAR_RECORDS - 1;
+
+    private static final ThreadLocal<@Nullable OldRevisionCall> CURRENT = new ThreadLocal<>();
+
+    /** Work that may throw. */
+    public interface Work<T, E extends Exception> {
+        T run() throws E;
+    }
+
+    /** Null if the present rules apply. */
+    public static @Nullable OldRevisionCall current() {
+        return CURRENT.get();
+    }
+
+    public <T, E extends Exception> T run(Work<T, E> work) throws E {
+        OldRevisionCall outer = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            return work.run();
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+}

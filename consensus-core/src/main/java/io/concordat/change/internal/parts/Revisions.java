@@ -1,0 +1,84 @@
+package io.concordat.change.internal.parts;
+
+/**
+ * The revisions of the engine's rules that an epoch can have. A log may be of any age, so each stays executable: a
+ * change after which one log gives other results or hashes belongs to a new revision. The rules that it replaces move
+ * to a package called {@code legacy}.
+ */
+public final class Revisions {
+    /** That of a cluster whose files name none. */
+    public static final int OLDEST = 2;
+
+    /** New clusters begin with it, and {@code upgrade} leads to it. */
+    public static final int NEWEST = 10;
+
+    // The first revision with each rule. A released number never changes. Where a whole set of rules belongs to one
+    // revision, its class in a legacy package is named after that revision instead.
+
+    /** One command can add to a counter and set its expiry. */
+    public static final int COUNTER_WINDOWS = 3;
+    /** Each rate limit of a name has its own bucket. */
+    public static final int BUCKET_PER_LIMIT = 3;
+    /** Client keys can have rights. */
+    public static final int RIGHTS = 4;
+    /** A command can waive the state limits. */
+    public static final int LIMIT_WAIVERS = 4;
+    /** The etcd service has users and roles. */
+    public static final int ETCD_USERS = 4;
+    /** The limiter counts the costs and refunds of Envoy. */
+    public static final int ENVOY_COSTS = 4;
+    /** Groups have types and floors, and can be removed. */
+    public static final int GROUP_TYPES = 5;
+    /** Leaders spread over the members and follow priorities. */
+    public static final int LEADER_PRIORITIES = 5;
+    /** PBFT primaries can take turns. */
+    public static final int ROTATION = 5;
+    /** An etcd token needs the key of a present member. */
+    public static final int SEALED_ETCD_TOKENS = 5;
+    /** The hash of the etcd keys is no longer a CRC. */
+    public static final int ETCD_KEY_HASH = 5;
+    /** Irregular encodings of records are refused. */
+    public static final int REGULAR_RECORDS = 5;
+    /** A group skips the changes that do not concern it. */
+    public static final int CHARTERS = 6;
+    /** The programs of members may fill their own groups, and a creation can leave the limits of other groups alone. */
+    public static final int STATE_OWNERS = 6;
+    /** A small entry is charged 65 further bytes instead of 160. */
+    public static final int SMALL_ENTRY_CHARGE = 6;
+    /** A large state gets snapshots during an import. */
+    public static final int IMPORT_SNAPSHOTS = 6;
+    /** A change can need several administrators. */
+    public static final int APPROVALS = 7;
+    /** A client's name is an identity, which a state machine sees. */
+    public static final int CALLER_NAMES = 7;
+    /** A slow primary is replaced, and groups can be exempt from rotation. */
+    public static final int SLOW_PRIMARIES = 7;
+    /** Listeners, which compare the bytes of several members, get a command as executed, not as sent. */
+    public static final int CHANGES_AS_EXECUTED = 7;
+    /** A start compares its replay with the confirmed state. */
+    public static final int CHECKED_REPLAY = 7;
+    /** An exception on a keyed store fails only its command. */
+    public static final int STORE_UNDO = 7;
+    /** A cluster can bound its unexecuted commands. */
+    public static final int UNEXECUTED_BOUND = 8;
+    /** A text as the bound of encoded keys fails the call. */
+    public static final int TYPED_BOUNDS = 8;
+    /** A primary may open 16 slots. Before, stored votes imply decisions by a limit of four. */
+    public static final int SIXTEEN_SLOTS = 8;
+    /** Other threads freeze a store as it was before the batch. */
+    public static final int SETTLED_VIEWS = 8;
+    /** A text as the bound of encoded keys only causes a warning, as before {@link #TYPED_BOUNDS}. */
+    public static final int TOLERATED_TEXT_BOUNDS = 9;
+    /** The helper threads of a command freeze a store with its writes. Readers keep {@link #SETTLED_VIEWS}. */
+    public static final int HELPER_VIEWS = 9;
+    /** A machine that was written for the heap can run on a store. */
+    public static final int ON_DISK = 9;
+    /** The date is the median of the voters' clocks, and no machine runs in a batch without a date. */
+    public static final int CLUSTER_CLOCK = 10;
+    /** A request fails where the machine is about to get a wrong result from its state, as with a text bound. */
+    public static final int REFUSED_MISUSE = 10;
+    /** The only voter raises its floor after a start from a copy, even if it has learners. */
+    public static final int COPIES_BESIDE_LEARNERS = 10;
+
+    private Revisions() {}
+}

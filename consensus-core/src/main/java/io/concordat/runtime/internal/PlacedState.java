@@ -1,6 +1,0 @@
-package io.concordat.runtime.internal;
-
-/** Keyed state that is a scope or a wrapper of another one. */
-public interface PlacedState {
-    StatePlace place();
-}

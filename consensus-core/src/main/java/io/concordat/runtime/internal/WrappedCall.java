@@ -1,7 +1,0 @@
-package io.concordat.runtime.internal;
-
-/** The context of a call, as one machine passes it to another that it contains. See {@link EngineCall#of}. */
-public interface WrappedCall {
-    /** The context that the outer machine got. */
-    Object wrapped();
-}

@@ -1,8 +1,0 @@
-package io.concordat.spring.internal;
-
-/** The key under which an adapter remembers that a thread holds a lock. */
-public record ThreadAndLock(Thread thread, String name) {
-    public static ThreadAndLock current(String name) {
-        return new ThreadAndLock(Thread.currentThread(), name);
-    }
-}
