@@ -25,7 +25,8 @@ module io.concordat.core {
             io.concordat.records,
             io.concordat.remote,
             io.concordat.services,
-            io.concordat.simulation;
+            io.concordat.simulation,
+            io.concordat.spring;
     exports io.concordat.approval.internal to
             io.concordat.client,
             io.concordat.engine,
@@ -34,6 +35,13 @@ module io.concordat.core {
             io.concordat.engine,
             io.concordat.node,
             io.concordat.pbft,
+            io.concordat.simulation;
+    exports io.concordat.bytes.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.etcd,
+            io.concordat.net,
+            io.concordat.raft,
             io.concordat.simulation;
     exports io.concordat.change.internal to
             io.concordat.client,
@@ -49,6 +57,7 @@ module io.concordat.core {
     exports io.concordat.change.internal.parts to
             io.concordat.client,
             io.concordat.engine,
+            io.concordat.etcd,
             io.concordat.net,
             io.concordat.node,
             io.concordat.pbft,
@@ -58,6 +67,7 @@ module io.concordat.core {
     exports io.concordat.change.internal.settings to
             io.concordat.client,
             io.concordat.engine,
+            io.concordat.etcd,
             io.concordat.net,
             io.concordat.node,
             io.concordat.pbft,
@@ -94,6 +104,7 @@ module io.concordat.core {
             io.concordat.engine,
             io.concordat.node,
             io.concordat.simulation,
+            io.concordat.spring,
             io.concordat.storage;
     exports io.concordat.memory.internal to
             io.concordat.client,
@@ -103,12 +114,14 @@ module io.concordat.core {
     exports io.concordat.pacing.internal to
             io.concordat.client,
             io.concordat.engine,
+            io.concordat.etcd,
             io.concordat.net,
             io.concordat.node,
             io.concordat.pbft,
             io.concordat.raft,
             io.concordat.simulation;
     exports io.concordat.platform.internal to
+            io.concordat.etcd,
             io.concordat.net,
             io.concordat.node,
             io.concordat.records,
@@ -123,7 +136,6 @@ module io.concordat.core {
     exports io.concordat.runtime.internal to
             io.concordat.client,
             io.concordat.engine,
-            io.concordat.etcd,
             io.concordat.jepsen,
             io.concordat.net,
             io.concordat.node,
@@ -132,17 +144,23 @@ module io.concordat.core {
             io.concordat.remote,
             io.concordat.services,
             io.concordat.simulation,
-            io.concordat.spring,
             io.concordat.storage;
     exports io.concordat.text.internal to
             io.concordat.client,
             io.concordat.engine,
+            io.concordat.etcd,
             io.concordat.net,
             io.concordat.node,
             io.concordat.remote,
             io.concordat.services,
             io.concordat.simulation,
             io.concordat.storage;
+    exports io.concordat.transport.internal to
+            io.concordat.client,
+            io.concordat.engine,
+            io.concordat.net,
+            io.concordat.node,
+            io.concordat.simulation;
 
     // Protobuf reads the fields of generated classes by reflection.
     exports io.concordat.crypto.wire to
@@ -154,18 +172,6 @@ module io.concordat.core {
             io.concordat.client,
             io.concordat.engine,
             io.concordat.net,
-            io.concordat.node,
-            io.concordat.simulation;
-    exports io.concordat.bytes.internal to
-            io.concordat.client,
-            io.concordat.engine,
-            io.concordat.etcd,
-            io.concordat.net,
-            io.concordat.raft,
-            io.concordat.simulation;
-    exports io.concordat.transport.internal to
-            io.concordat.client,
-            io.concordat.engine,
             io.concordat.node,
             io.concordat.simulation;
 

@@ -10,14 +10,12 @@ module io.concordat.services {
     exports io.concordat.services.lock;
     exports io.concordat.services.internal to
             io.concordat.etcd;
+    exports io.concordat.services.internal.catalog to
+            io.concordat.node,
+            io.concordat.simulation;
     exports io.concordat.services.limiter.internal to
             io.concordat.etcd,
             io.concordat.simulation;
-    exports io.concordat.services.internal.catalog to
-            io.concordat.etcd,
-            io.concordat.node,
-            io.concordat.simulation,
-            io.concordat.spring;
 
     uses io.concordat.api.ServiceProvider;
 
