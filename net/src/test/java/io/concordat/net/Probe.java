@@ -2,7 +2,6 @@ package io.concordat.net;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
-import io.concordat.net.internal.frame.WireCounters;
 import io.concordat.net.internal.handshake.ClientHandshake;
 import io.concordat.net.internal.socket.IoLoops;
 import io.concordat.net.internal.trust.CurrentEpoch;
@@ -12,6 +11,7 @@ import io.concordat.net.internal.trust.Hello.RejectReason;
 import io.concordat.net.internal.trust.OlderReleases;
 import io.concordat.net.internal.trust.Security;
 import io.concordat.net.internal.trust.SettingValues;
+import io.concordat.net.internal.trust.WireCounters;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;

@@ -1,10 +1,10 @@
 package io.concordat.net.internal.guest;
 
 import io.concordat.bytes.MalformedException;
-import io.concordat.net.internal.frame.WireCounters;
 import io.concordat.net.internal.handshake.GuestService;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello.RejectReason;
+import io.concordat.net.internal.trust.WireCounters;
 import io.concordat.text.internal.Logs;
 import io.concordat.transport.Frame;
 import io.netty.channel.ChannelHandlerContext;

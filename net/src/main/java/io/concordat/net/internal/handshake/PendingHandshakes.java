@@ -1,7 +1,7 @@
 package io.concordat.net.internal.handshake;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.net.internal.frame.WireCounters;
+import io.concordat.net.internal.trust.WireCounters;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.util.Collection;

@@ -9,7 +9,6 @@ import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
-import io.concordat.net.internal.frame.WireCounters;
 import io.concordat.net.internal.tls.CertifiedHandshake;
 import io.concordat.net.internal.tls.TlsIdentity;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;

@@ -1,4 +1,4 @@
-package io.concordat.net.internal.frame;
+package io.concordat.net.internal.trust;
 
 import java.util.Map;
 import java.util.SortedMap;
