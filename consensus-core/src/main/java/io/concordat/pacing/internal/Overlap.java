@@ -52,7 +52,6 @@ public final class Overlap {
 
     private long fastestNanos;
     private long confirmedAt;
-    private long measuredSince;
     private long queuedNanos;
     private long judgedAt = Long.MIN_VALUE;
     private double lateShare;
@@ -83,14 +82,13 @@ public final class Overlap {
 
     /** A send was answered after {@code nanos}. With its own, so many {@code requests} were in flight. */
     public void answered(long now, long nanos, long requests) {
-        // An answer that is almost as fast confirms the travel time, and saves the pause of a new measurement.
+        // An answer that is almost as fast confirms the travel time.
         if (fastestNanos != 0 && nanos <= fastestNanos + fastestNanos / SENDS_PER_TRIP) {
             fastestNanos = Math.max(1, Math.min(fastestNanos, nanos));
             confirmedAt = now;
         } else if (fastestNanos == 0 || now - confirmedAt > MEMORY_NANOS) {
             fastestNanos = Math.max(1, nanos);
             confirmedAt = now;
-            measuredSince = now;
         }
         queuedNanos = Math.max(0, nanos - fastestNanos);
         // A pause delays all sends in flight alike, so only one of each trip counts.
@@ -120,14 +118,8 @@ public final class Overlap {
         return inFlight < depth(now) ? gapSince + gapNanos(now) : Long.MAX_VALUE;
     }
 
-    /**
-     * How many sends may be in flight by this rule. None for the first two trips of a measurement, or the sender's own
-     * queue would pass for distance, and grow with each measurement.
-     */
+    /** How many sends may be in flight by this rule; none before the first answer. */
     public int depth(long now) {
-        if (now - measuredSince < 2 * fastestNanos) {
-            return 0;
-        }
         long tripNanos = reads ? lastNanos() : fastestNanos;
         return (int) Math.min(MOST_ROUNDS, 2 * tripNanos / gapNanos(now));
     }

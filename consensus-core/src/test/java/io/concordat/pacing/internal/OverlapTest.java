@@ -66,13 +66,13 @@ class OverlapTest {
     }
 
     @Test
-    void theTravelTimeIsMeasuredWithoutOverlap() {
+    void aLinkThatHasBecomeSlowerCountsAsAQueueOnlyUntilTheNextMeasurement() {
         assertThat(overlap.depth(now)).isZero();
         answer(3, 8, 1);
-        now += Overlap.MEMORY_NANOS;
-        answer(2, 40, 1);
+        answer(1, 40, 1);
         assertThat(overlap.depth(now)).isZero();
 
+        now += Overlap.MEMORY_NANOS;
         answer(1, 40, 1);
         assertThat(overlap.depth(now)).isEqualTo(Overlap.MOST);
     }

@@ -25,8 +25,6 @@ public final class Batcher {
     static final long LONGEST_WAIT_NANOS = 200_000_000;
 
     private static final int UNSYNCED = 2;
-    /** Of full batches. More would only delay the bundles that arrive next. */
-    private static final int MAX_UNSYNCED = 8;
 
     private final ReplicaLoop replica;
     private final PendingBundles pending;
@@ -80,11 +78,11 @@ public final class Batcher {
     /** Whether the bundles in the queue should wait no longer for further ones. */
     private boolean isReady(long now) {
         // A larger batch would save little, and take so long that Overlap would mistake its time for a queue.
-        if (queue.bytes() >= window.nextBatch(batchBytes / 2).bytes()) {
-            return progress.unsyncedProposals() < MAX_UNSYNCED;
-        }
-        return progress.unsyncedProposals() < UNSYNCED
-                && (pace.allows(now, progress.handed().index(), queue.size()) || now >= window.overlapsAt(now));
+        boolean full = queue.bytes() >= window.nextBatch(batchBytes / 2).bytes();
+        return full
+                || (progress.unsyncedProposals() < UNSYNCED
+                        && (pace.allows(now, progress.handed().index(), queue.size())
+                                || now >= window.overlapsAt(now)));
     }
 
     /** When the mere passing of time may permit a batch; {@link Long#MAX_VALUE} if that needs no timer. */

@@ -94,10 +94,6 @@ final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
         }
     }
 
-    boolean hasHurried() {
-        return !hurried.isEmpty();
-    }
-
     private void enterRound(L flow) {
         if (!flow.inRound) {
             flow.inRound = true;
@@ -135,9 +131,8 @@ final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
         return null;
     }
 
-    /** A new flow finishes its first quantum with any piece, or beginning with a small one would cost it a round. */
-    private boolean hasPieceToHurry(L flow) {
-        return !flow.isEmpty() && (flow.nextBytes() <= QUANTUM || (!flow.inRound && flow.credit > 0));
+    private static boolean hasPieceToHurry(Flow flow) {
+        return !flow.isEmpty() && flow.nextBytes() <= QUANTUM;
     }
 
     private boolean isOvertaking() {

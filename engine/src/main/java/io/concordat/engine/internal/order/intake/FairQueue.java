@@ -97,9 +97,7 @@ final class FairQueue {
         boolean small = session.entries.size() == 1 && weight(entry) <= DeficitRoundRobin.QUANTUM;
         // Among equals only a new flow overtakes. Otherwise the rest would wait longer than PBFT's backups allow.
         boolean tiny = TINY_PART * entry.work().bytes() * size <= bytes;
-        // A key with a backlog of small bundles, such as those of invented sessions, keeps to its turns.
-        boolean first = key.size == 1 || !key.sessions.hasHurried();
-        keys.waits(key, weight(entry), small && first && (tiny || !key.inRound));
+        keys.waits(key, weight(entry), small && (tiny || !key.inRound));
         key.sessions.waits(session, weight(entry), small && (tiny || !session.inRound));
     }
 

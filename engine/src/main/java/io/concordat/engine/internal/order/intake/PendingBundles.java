@@ -23,8 +23,8 @@ import java.util.TreeMap;
  * the {@link Batcher} takes it, and its client stays among the {@link WaitingClients} until the end. While leadership
  * is transferred, bundles wait. The {@link Custody} handles those that this replica cannot propose.
  *
- * <p>Every stage of a batch is reported here, so this class also feeds the {@link WorkWindow} and the {@link
- * DeadlineWatch}. Confined to the loop.
+ * <p>Every stage of a batch is reported here, so this class also feeds the {@link WorkWindow}, the {@link
+ * BatchPace} and the {@link DeadlineWatch}. Confined to the loop.
  */
 public final class PendingBundles {
     final WorkWindow window;

@@ -89,17 +89,6 @@ class DeficitRoundRobinTest {
     }
 
     @Test
-    void aNewLineFinishesItsFirstQuantumWithALargePieceButOnlyOnce() {
-        largeOnesWait(8);
-        waits("mixed", 10 * MIB);
-        Tank mixed = turns.next();
-        mixed.piece = 100_000;
-        turns.took(mixed, 200);
-
-        assertThat(List.of(serve(100_000), serve(MIB))).containsExactly("mixed", "large 0");
-    }
-
-    @Test
     void aLineThatWasServedLatelyOvertakesAgainAndAgain() {
         largeOnesWait(32);
         for (int i = 0; i < 200; i++) {

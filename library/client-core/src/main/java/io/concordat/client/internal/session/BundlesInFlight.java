@@ -2,7 +2,6 @@ package io.concordat.client.internal.session;
 
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
-import io.concordat.change.internal.settings.CommandLimits;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.LateAnswers;
@@ -157,8 +156,8 @@ final class BundlesInFlight {
                         window.timeoutOf(bundle.firstNumber()));
         // The copies for the backups need some time before they count as in transit.
         long giveUpAt = Math.max(
-                context.now() + attemptNanos() + context.transfers.beforeCopy(queued),
-                aloneUntil + attemptNanos() / 4 * 3);
+                context.now() + pace.attemptNanos() + context.transfers.beforeCopy(queued),
+                aloneUntil + pace.attemptNanos() / 4 * 3);
         lastSent = Math.max(lastSent, bundle.lastNumber());
         SentBundle sent = new SentBundle(leader, bundle, context.now(), queued, aloneUntil, giveUpAt, false);
         awaited.add(sent);
@@ -195,10 +194,6 @@ final class BundlesInFlight {
 
     Frame frame(Bundle bundle, long deadline) {
         return Messages.bundle(context.setup.group(), bundle, context.timeoutMillis(deadline));
-    }
-
-    private long attemptNanos() {
-        return pace.attemptNanos() * CommandLimits.timeoutFactor(bytes);
     }
 
     boolean awaits(GroupConnection from, long number) {
@@ -306,9 +301,9 @@ final class BundlesInFlight {
     /** A member that has restarted holds no bundle. What a lost primary had alone goes to all members now. */
     private SentBundle afterLossOfMember(SentBundle sent) {
         if (sent.aloneUntil() <= context.now()) {
-            return sent.awaitedAtMost(attemptNanos());
+            return sent.awaitedAtMost(pace.attemptNanos());
         }
-        return sent.connection().primary() == 0 ? sent.copied(context.now(), attemptNanos()) : sent;
+        return sent.connection().primary() == 0 ? sent.copied(context.now(), pace.attemptNanos()) : sent;
     }
 
     /** Gives up what waits at other nodes than {@code leader}. */
@@ -333,7 +328,7 @@ final class BundlesInFlight {
         }
         for (SentBundle sent : List.copyOf(awaited)) {
             if (sent.giveUpAt() <= now && !sent.begun() && sent.connection().inTransit()) {
-                awaited.set(awaited.indexOf(sent), sent.awaitedUntil(now + attemptNanos()));
+                awaited.set(awaited.indexOf(sent), sent.awaitedUntil(now + pace.attemptNanos()));
             } else if (sent.giveUpAt() <= now) {
                 giveUp(sent);
                 overdue.add(sent);
