@@ -184,6 +184,10 @@ class OverloadTest {
         group.offer(100);
         group.pass(3);
         group.world.nodes.forEach(node -> node.cpu().orElseThrow().slowDown(16));
+        if (protocol.equals("raft")) {
+            // The leader alone sets the pace. Followers that were just as slow could never make up for a lag.
+            followers(group).forEach(node -> node.cpu().orElseThrow().slowDown(8));
+        }
         group.pass(30);
         assertThat(group.outcomes).containsOnlyKeys("Reply", "BUSY", "Unknown");
         group.outcomes.clear();
