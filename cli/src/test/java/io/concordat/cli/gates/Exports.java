@@ -19,7 +19,7 @@ final class Exports {
 
     static SortedSet<String> types() throws IOException {
         Path root = SourceTree.root();
-        SortedSet<String> types = new TreeSet<>();
+        TreeSet<String> types = new TreeSet<>();
         try (Stream<Path> top = Files.list(root);
                 Stream<Path> libraries = Files.list(root.resolve("library"))) {
             for (Path module : Stream.concat(top, libraries).toList()) {

@@ -56,10 +56,6 @@ public final class Explanation {
         return explain(judgement, recording, problem -> Optional.ofNullable(window));
     }
 
-    private static <S> Problem<S> withOperations(Problem<S> problem, List<Operation> operations) {
-        return new Problem<>(problem.model(), problem.initial(), operations);
-    }
-
     private static Optional<Explanation> explain(
             Checker.Judgement judgement,
             @Nullable Recording recording,
