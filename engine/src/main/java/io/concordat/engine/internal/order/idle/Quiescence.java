@@ -38,7 +38,6 @@ public final class Quiescence {
      * Announces nothing yet.
      *
      * @param unoccupied whether the engine has no work for this replica
-     * @param wake must lead to a call of {@link #agreement} on the loop; any thread
      */
     public Quiescence(
             ReplicaEpoch epoch, IdleGroups groups, Protocol protocol, BooleanSupplier unoccupied, ReplicaLoop replica) {

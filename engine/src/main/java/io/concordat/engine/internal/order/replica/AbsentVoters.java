@@ -32,7 +32,6 @@ final class AbsentVoters {
 
     private static final long NONE = Long.MAX_VALUE;
 
-    private final ReplicaEpoch epoch;
     private final GroupStorage storage;
     private final StateStanding standing;
     private final Applier applier;
@@ -69,7 +68,6 @@ final class AbsentVoters {
     /** Until a voter reports, it may need the whole log. What was kept before this start counts towards the bound. */
     AbsentVoters(
             ReplicaEpoch epoch, GroupStorage storage, ReplicaStart start, Applier applier, ReplicaSnapshots snapshots) {
-        this.epoch = epoch;
         this.storage = storage;
         this.standing = applier.standing;
         this.applier = applier;
