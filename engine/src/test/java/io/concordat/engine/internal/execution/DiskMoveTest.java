@@ -254,6 +254,6 @@ class DiskMoveTest {
         assertThat(MachineOnDisk.class.getMethods())
                 .filteredOn(method -> method.getDeclaringClass() == StateMachine.class)
                 .extracting(Method::getName)
-                .containsExactlyInAnyOrder("onlyAdds", "keyedOnly", "isFast", "brief", "freeze", "restore");
+                .containsExactlyInAnyOrder("onlyAdds", "keyedOnly", "isFast", "freeze", "restore");
     }
 }

@@ -54,7 +54,7 @@ class BaseFetchTest {
 
     @Test
     void theOthersAreAskedAndASlowTransferGivesWayToTheirOffer() throws Exception {
-        BaseFetch fetch = fetchingFromTheFaultyVoter(4);
+        BaseFetch fetch = fetchingFromTheFaultyVoter();
         assertThat(askedForOffers).contains(3, 4);
         fetch.received(2, later(FALSE_INDEX));
         fetch.received(3, later(TRUE_INDEX));
@@ -69,7 +69,7 @@ class BaseFetchTest {
 
     @Test
     void aTransferGoesOnWhileASecondVoterOffersTheSameSnapshot() throws Exception {
-        BaseFetch fetch = fetchingFromTheFaultyVoter(4);
+        BaseFetch fetch = fetchingFromTheFaultyVoter();
         fetch.received(3, later(TRUE_INDEX));
         fetch.received(4, later(FALSE_INDEX));
 
@@ -80,7 +80,7 @@ class BaseFetchTest {
 
     @Test
     void equalOffersOfTheBaseEndTheTransferAtOnce() throws Exception {
-        BaseFetch fetch = fetchingFromTheFaultyVoter(4);
+        BaseFetch fetch = fetchingFromTheFaultyVoter();
         SnapshotId base = new SnapshotId(boundary.index(), 0, boundary.hash(), Hash.ZERO, Hash.ZERO, 1, 1);
 
         fetch.received(3, new EpochMessage.Offers(List.of(base)));
@@ -90,15 +90,8 @@ class BaseFetchTest {
         assertThat(fetchedIndexes).endsWith(boundary.index());
     }
 
-    @Test
-    void beforeRevisionFourOnlyTheBaseIsFetched() throws Exception {
-        fetchingFromTheFaultyVoter(3);
-
-        assertThat(fetchedIndexes).isEmpty();
-    }
-
-    private BaseFetch fetchingFromTheFaultyVoter(int revision) throws MalformedException, IOException {
-        EpochHistory history = TestEpochs.ended(origin, boundary, first.next().withRevision(revision));
+    private BaseFetch fetchingFromTheFaultyVoter() throws MalformedException, IOException {
+        EpochHistory history = TestEpochs.ended(origin, boundary, first.next());
         Clock clock = new Clock() {
             @Override
             public long monotonicNanos() {

@@ -83,7 +83,7 @@ public final class ContractNode {
     public final List<String> failures = Collections.synchronizedList(new ArrayList<>());
     final Echo machine = new Echo();
     public final ReplicaHost host;
-    volatile boolean tls;
+    private final boolean tls;
 
     public ContractNode(Stage stage) {
         this(stage, freshDisk(), Limits.DEFAULTS);
@@ -95,10 +95,11 @@ public final class ContractNode {
 
     /** {@code recovery} is what the protocols find out when they start. */
     ContractNode(Stage stage, InMemoryDisk disk, Limits limits, String recovery) {
-        this(stage, disk, limits, new ScriptedProtocol.Factory(recovery));
+        this(stage, disk, limits, new ScriptedProtocol.Factory(recovery), false);
     }
 
-    ContractNode(Stage stage, InMemoryDisk disk, Limits limits, ScriptedProtocol.Factory protocols) {
+    ContractNode(Stage stage, InMemoryDisk disk, Limits limits, ScriptedProtocol.Factory protocols, boolean tls) {
+        this.tls = tls;
         this.stage = stage;
         this.protocols = protocols;
         this.disk = new CommandedDisk(disk);

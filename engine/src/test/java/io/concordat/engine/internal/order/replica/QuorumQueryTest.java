@@ -16,8 +16,12 @@ import org.junit.jupiter.api.Test;
 class QuorumQueryTest {
     private final StepStage stage = new StepStage();
     private final FakeClient client = new FakeClient(ContractNode.CLIENT);
-    private final ContractNode node = new ContractNode(
-            stage, ContractNode.freshDisk(), Limits.DEFAULTS, new ScriptedProtocol.Factory("", ReplyRule.MATCHING));
+    private ContractNode node;
+
+    private void start(boolean tls) {
+        var protocols = new ScriptedProtocol.Factory("", ReplyRule.MATCHING);
+        node = new ContractNode(stage, ContractNode.freshDisk(), Limits.DEFAULTS, protocols, tls);
+    }
 
     @AfterEach
     void stop() {
@@ -28,7 +32,7 @@ class QuorumQueryTest {
 
     @Test
     void aBackupAnswersAClientThatComparesTheAnswersOfAQuorum() {
-        node.tls = true;
+        start(true);
         node.emit(node.main(), new Effect.RoleChanged(Role.BACKUP, 0, 2));
 
         node.query(client, Query.newBuilder().setId(1).setQuorum(true), "?");
@@ -40,7 +44,7 @@ class QuorumQueryTest {
 
     @Test
     void aClientThatWouldTakeOneAnswerIsRefusedEvenByThePrimary() {
-        node.tls = true;
+        start(true);
         node.emit(node.main(), new Effect.RoleChanged(Role.PRIMARY, 0, 1));
 
         node.query(client, 1, "?");
@@ -50,6 +54,7 @@ class QuorumQueryTest {
 
     @Test
     void withoutTlsNoQueryIsTaken() {
+        start(false);
         node.emit(node.main(), new Effect.RoleChanged(Role.PRIMARY, 0, 1));
 
         node.query(client, Query.newBuilder().setId(1).setQuorum(true), "?");

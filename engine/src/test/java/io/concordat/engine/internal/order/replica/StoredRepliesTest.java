@@ -18,7 +18,11 @@ class StoredRepliesTest {
     private final StepStage stage = new StepStage();
     private final FakeClient client = new FakeClient(CLIENT);
     private final ContractNode node = new ContractNode(
-            stage, ContractNode.freshDisk(), Limits.DEFAULTS, new ScriptedProtocol.Factory("", ReplyRule.MATCHING));
+            stage,
+            ContractNode.freshDisk(),
+            Limits.DEFAULTS,
+            new ScriptedProtocol.Factory("", ReplyRule.MATCHING),
+            false);
     private LogEntry last = ContractNode.genesis(node.main());
     private long ioSeq;
 
