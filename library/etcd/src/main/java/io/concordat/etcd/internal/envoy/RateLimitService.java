@@ -2,9 +2,9 @@ package io.concordat.etcd.internal.envoy;
 
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
+import io.concordat.bytes.Bytes;
 import io.concordat.error.ErrorCode;
 import io.concordat.etcd.internal.exchange.RefusalLog;
-import io.concordat.etcd.internal.legacy.HitsAsTakes;
 import io.concordat.etcd.internal.state.EtcdException;
 import io.concordat.etcd.internal.wire.Envoy.Code;
 import io.concordat.etcd.internal.wire.Envoy.DescriptorStatus;
@@ -30,17 +30,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RateLimitService {
     private static final int MAX_DESCRIPTORS = 128;
+    private static final Bytes MALFORMED = new LimiterMessages.LimiterReply.Refused(ErrorCode.MALFORMED).encode();
     private static final DescriptorStatus UNLIMITED =
             DescriptorStatus.newBuilder().setCode(Code.OK).build();
 
     private final ServiceLink limiter;
-    private final HitsAsTakes beforeUpgrade;
     private final RefusalLog log = new RefusalLog(
             LimiterMessages.SERVICE, "Envoy applies no limit to such calls, unless failure_mode_deny is set.");
 
     public RateLimitService(ServiceLink limiter) {
         this.limiter = limiter;
-        this.beforeUpgrade = new HitsAsTakes(limiter);
     }
 
     /** Throws {@link EtcdException} for a request that Envoy does not send. */
@@ -87,16 +86,23 @@ public final class RateLimitService {
                     .build());
         }
         Hits hits = hits(request, descriptor);
-        return beforeUpgrade
-                .unless(hits, one -> limiter.submit(one.encode())
-                        .thenApply(log::noted)
-                        .thenApply(HitsReply::of))
+        return limiter.submit(hits.encode())
+                .thenApply(outcome -> HitsReply.of(log.noted(demandingUpgrade(outcome))))
                 .thenApply(reply -> status(reply, hits.limit(), descriptor))
                 .exceptionallyCompose(thrown -> thrown.getCause() instanceof OutcomeException failed
                                 && failed.outcome() instanceof Outcome.Refused refused
                                 && refused.code().equals(ErrorCode.NO_LIMIT.name())
                         ? CompletableFuture.completedFuture(UNLIMITED)
                         : CompletableFuture.failedFuture(thrown));
+    }
+
+    /** This port sends only well-formed commands, so a limiter that calls one malformed does not know it yet. */
+    private static Outcome demandingUpgrade(Outcome outcome) {
+        return outcome instanceof Outcome.Reply && outcome.orThrow().equals(MALFORMED)
+                ? new Outcome.Refused(
+                        ErrorCode.WRONG_VERSION.name(),
+                        "Envoy's calls need engine revision 4 or later; run `concordat upgrade`")
+                : outcome;
     }
 
     /**

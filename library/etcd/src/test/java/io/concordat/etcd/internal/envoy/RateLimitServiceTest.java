@@ -22,8 +22,6 @@ import io.concordat.services.limiter.RateLimit;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class RateLimitServiceTest {
     private static final String ANN = "entries { key: 'user' value: 'ann' }";
@@ -92,10 +90,8 @@ class RateLimitServiceTest {
                 .isEqualTo(3);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void noValueEscapesItsLimit(int ofCluster) throws Exception {
-        revision = ofCluster;
+    @Test
+    void noValueEscapesItsLimit() throws Exception {
         for (String value : new String[] {"x".repeat(300), "é".repeat(50_000), "\\377\\376", ",".repeat(200), "*"}) {
             String descriptor = "entries { key: 'user' value: '" + value + "' }";
             assertThat(remaining(descriptor)).isEqualTo(9);
@@ -133,12 +129,10 @@ class RateLimitServiceTest {
     }
 
     @Test
-    void beforeTheUpgradeARefundIsNotCharged() throws Exception {
+    void aClusterBeforeRevisionFourDemandsAnUpgrade() throws Exception {
         revision = 3;
-        assertThat(remaining(ANN + " hits_addend { value: 6 }")).isEqualTo(4);
-        RateLimitResponse response = ask(ANN + " hits_addend { value: 4 } is_negative_hits: true");
-        assertThat(response.getStatuses(0).getLimitRemaining()).isEqualTo(4);
-        assertThat(response.getStatuses(0).getCurrentLimit().getRequestsPerUnit())
-                .isEqualTo(10);
+        assertThatThrownBy(() -> ask(ANN)).hasMessageContaining("run `concordat upgrade`");
+        revision = 4;
+        assertThat(remaining(ANN)).isEqualTo(9);
     }
 }
