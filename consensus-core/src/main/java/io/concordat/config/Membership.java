@@ -4,7 +4,6 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.config.internal.FaultModel;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -96,26 +95,6 @@ public record Membership(long epoch, List<Member> members, List<Bytes> clientKey
             if (publicKey.length() != 32) {
                 throw new IllegalArgumentException("an Ed25519 public key has 32 bytes, not " + publicKey.length());
             }
-        }
-    }
-
-    /** The sizes of quorums. */
-    public static final class Quorum {
-        private Quorum() {}
-
-        /** A majority: any two sets of this size among {@code n} share a member. */
-        public static int majority(int n) {
-            return FaultModel.CRASH.quorum(n);
-        }
-
-        /** How many crashed members {@code n} replicas tolerate under Raft. */
-        public static int crashFaults(int n) {
-            return n - majority(n);
-        }
-
-        /** How many Byzantine members {@code n} replicas tolerate: the largest f with n >= 3f+1. */
-        public static int byzantineFaults(int n) {
-            return FaultModel.BYZANTINE.tolerated(n);
         }
     }
 }

@@ -144,10 +144,6 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    public NettyTransport(Config config) {
-        this(config, SettingValues.AS_TEXT);
-    }
-
     public NettyTransport(Config config, SettingValues values) {
         this(config, values, SocketKind.best(), InetAddress::getAllByName);
     }

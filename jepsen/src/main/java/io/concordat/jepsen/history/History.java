@@ -17,14 +17,6 @@ public record History(List<Operation> operations, int invocations, int failed, N
         return new History(operations, operations.size(), 0, Notation.EDN);
     }
 
-    /** For a store that answers nil when it holds nothing, where {@link Notation#EDN} takes nil for any answer. */
-    public History withNilAsAbsent() {
-        List<Operation> strict = operations.stream()
-                .map(o -> o.completed() && o.result() == null ? o.withResult(HistoryBuilder.ABSENT) : o)
-                .toList();
-        return new History(strict, invocations, failed, Notation.LOG);
-    }
-
     /** The format of a history. It decides what a nil result means. */
     public enum Notation {
         /** Jepsen's maps, in EDN or JSON; a nil result is unknown. */

@@ -45,10 +45,6 @@ public record Operation(
         return new Operation(newId, process, f, key, argument, result, completed, interval);
     }
 
-    Operation withResult(Object other) {
-        return new Operation(id, process, f, key, argument, other, completed, interval);
-    }
-
     public Operation withInterval(Interval other) {
         return new Operation(id, process, f, key, argument, result, completed, other);
     }

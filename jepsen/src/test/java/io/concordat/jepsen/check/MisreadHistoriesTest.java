@@ -139,10 +139,9 @@ class MisreadHistoriesTest {
     void aReadOfNothingFitsAnyValueUnlessNilMeansAbsent() throws IOException {
         String lost = WRITE_1 + ok(1, "read", "nil", "nil");
         assertThat(judge("register", null, lost)).isEqualTo(Validity.VALID);
-        History strict = HistoryFile.read(new StringReader(lost)).withNilAsAbsent();
-        assertThat(Checker.standard()
-                        .judge(Models.named("register", strict.notation(), null), strict, SearchBudget.of(1_000_000))
-                        .validity())
-                .isEqualTo(Validity.INVALID);
+        Interpretation strict = Interpretation.builder(HistoryFile.load(new StringReader(lost)), "register")
+                .nilIsAbsent(true)
+                .build();
+        assertThat(strict.judge(SearchBudget.of(1_000_000)).validity()).isEqualTo(Validity.INVALID);
     }
 }

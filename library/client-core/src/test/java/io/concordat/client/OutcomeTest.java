@@ -147,7 +147,6 @@ class OutcomeTest {
         assertThat(nodes.arrived).isEmpty();
         world.runtime.run(Duration.ofMillis(210));
         assertThat(nodes.next().commands()).containsExactly("a");
-        assertThat(world.client.busyAnswers()).isEqualTo(1);
     }
 
     @Test

@@ -128,11 +128,6 @@ public final class JoinToken {
         return contents.expires();
     }
 
-    /** Whether the node makes itself a voter when it has caught up. */
-    public boolean promotes() {
-        return contents.invitation().promotes();
-    }
-
     /** Without the secret. */
     @Override
     public String toString() {

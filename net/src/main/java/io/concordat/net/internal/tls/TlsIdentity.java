@@ -119,11 +119,6 @@ public final class TlsIdentity {
         return engine;
     }
 
-    /** For dialling the holder of one of the {@code expected} keys. */
-    public SSLEngine dialling(Set<Bytes> expected) {
-        return dialling(new EnrolledKeysTrust(true, expected));
-    }
-
     public SSLEngine diallingAnyKey() {
         return dialling(new EnrolledKeysTrust(true, null));
     }

@@ -14,7 +14,6 @@ import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeOperations;
-import io.concordat.change.internal.NodeReport;
 import io.concordat.change.internal.Succession;
 import io.concordat.change.internal.UpgradeRisks;
 import io.concordat.change.internal.settings.PbftDefences;
@@ -140,11 +139,6 @@ public final class ChangeRequests implements ClusterChanges {
                             ? paused().thenCompose(over -> refreshed(deadline))
                             : CompletableFuture.completedFuture(history.epoch());
                 });
-    }
-
-    /** What {@code node} says about itself. */
-    public CompletableFuture<NodeReport> report(int node, Duration timeout) {
-        return askingOne(timeout, () -> Survey.report(client, node));
     }
 
     @Override

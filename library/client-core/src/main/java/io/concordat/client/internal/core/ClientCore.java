@@ -9,6 +9,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.RemovedGroup;
+import io.concordat.client.ClientException;
 import io.concordat.client.ClientSession;
 import io.concordat.client.internal.CloseHooks;
 import io.concordat.client.internal.DialerByName;
@@ -16,7 +17,6 @@ import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.client.internal.ObservedCalls;
-import io.concordat.client.internal.UserCode;
 import io.concordat.client.internal.link.Backoff;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.ClientSetup;
@@ -56,8 +56,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -181,19 +179,6 @@ public final class ClientCore implements AutoCloseable {
     /** Throws {@link IllegalStateException} if this client does not follow the epochs. */
     public EpochHistory history() {
         return known().history();
-    }
-
-    /**
-     * Calls {@code listener} with the configuration of later epochs, on the callbacks executor. It may skip an epoch.
-     * The result ends the calls.
-     */
-    public AutoCloseable onEpoch(Consumer<Configuration> listener) {
-        return known().listen(longer -> {
-            Configuration configuration = longer.configuration();
-            if (configuration != null) {
-                context.deliver(() -> UserCode.run("A listener for epochs", () -> listener.accept(configuration)));
-            }
-        })::run;
     }
 
     /** As {@link #openSession(Duration, Duration, SessionListener)}, for a session without events. */
@@ -421,19 +406,9 @@ public final class ClientCore implements AutoCloseable {
         return Duration.ofNanos(context.setup.limits().sessionLifeNanos());
     }
 
-    /** How many BUSY answers this client has received. */
-    public long busyAnswers() {
-        return context.flow.busyAnswers();
-    }
-
     /** The clock and threads of this client, for services built on it. */
     public HostRuntime runtime() {
         return context.setup.runtime();
-    }
-
-    /** The executor that completes futures and calls listeners. */
-    public Executor callbacks() {
-        return context.setup.callbacks();
     }
 
     /** By how much a deadline in cluster time may come early, besides the drift between clocks: {@link ReplyRule}. */

@@ -57,13 +57,9 @@ public final class Proofs {
      *
      * @param session its id
      * @param number the command's number in its session: 1, 2, 3 …
-     * @param check verifies each member's part; too few valid parts fail the future with NO_RECEIPT
+     * @param checks gives the check for the epoch of a member's part. Too few valid parts fail the future with
+     *     NO_RECEIPT
      */
-    public CompletableFuture<Receipt> receipt(Bytes session, long number, Receipt.Check check, Duration timeout) {
-        return receipt(session, number, part -> check, timeout);
-    }
-
-    /** As above, for a cluster that changes. {@code checks} gives the check for the epoch of a part. */
     public CompletableFuture<Receipt> receipt(
             Bytes session, long number, Function<Receipt, Receipt.Check> checks, Duration timeout) {
         long deadline = context.deadline(timeout);
@@ -91,11 +87,6 @@ public final class Proofs {
      * Executes {@code command} in a session of its own and fetches its receipt, which holds the result. Fails with
      * {@link OutcomeException} if the command has no reply, and with NO_RECEIPT if it was executed but is not proved.
      */
-    public CompletableFuture<Receipt> submit(Bytes command, Receipt.Check check, Duration timeout) {
-        return submit(command, part -> check, timeout);
-    }
-
-    /** As above, for a cluster that changes. {@code checks} gives the check for the epoch of a part. */
     public CompletableFuture<Receipt> submit(Bytes command, Function<Receipt, Receipt.Check> checks, Duration timeout) {
         long deadline = context.deadline(timeout);
         long epoch = client.epoch();

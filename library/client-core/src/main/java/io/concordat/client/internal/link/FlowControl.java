@@ -5,7 +5,6 @@ import io.concordat.runtime.HostRuntime.Loop;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,6 @@ public final class FlowControl {
     /** Each session is represented by the task that pumps it. */
     private final Set<Runnable> waiting = new LinkedHashSet<>();
 
-    private final LongAdder busyAnswers = new LongAdder();
     private long inFlight;
     private @Nullable Runnable turn;
     private boolean wakingNext;
@@ -116,12 +114,6 @@ public final class FlowControl {
 
     /** A node has answered BUSY; returns the number of failures to compute the pause from. */
     public int busy(int failures) {
-        busyAnswers.increment();
         return payRetry() ? failures : Integer.MAX_VALUE;
-    }
-
-    /** Callable from any thread. */
-    public long busyAnswers() {
-        return busyAnswers.sum();
     }
 }

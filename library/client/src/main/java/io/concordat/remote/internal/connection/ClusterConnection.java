@@ -126,11 +126,6 @@ public final class ClusterConnection implements AutoCloseable {
         private record Connected(NamedGroup named, ClientGroup group) {}
 
         /** For a node: with the file {@code addresses.toml} of its directory {@code home}. */
-        public Groups(Path home, ClusterFile cluster, ClientFile identity, Duration session, Duration timeout) {
-            this(home, cluster, ClientIdentity.in(home, identity), session, timeout);
-        }
-
-        /** As above, with the certificates that the node has in use. */
         public Groups(Path home, ClusterFile cluster, ClientIdentity identity, Duration session, Duration timeout) {
             this(KnownCluster.addressedBy(home, cluster, cluster.history()), identity, session, timeout);
             // A node reads its own replica, which needs no contact. So its groups never follow their names.

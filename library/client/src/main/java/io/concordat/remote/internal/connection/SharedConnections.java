@@ -27,10 +27,6 @@ final class SharedConnections {
 
     private final IntPredicate removed;
 
-    SharedConnections(ClientDialer network) {
-        this(network, group -> false);
-    }
-
     /** The client of a group that is {@code removed} from the cluster leaves without disturbing the others. */
     SharedConnections(ClientDialer network, IntPredicate removed) {
         this.network = network;

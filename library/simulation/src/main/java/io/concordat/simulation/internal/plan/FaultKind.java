@@ -1,11 +1,9 @@
 package io.concordat.simulation.internal.plan;
 
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Everything that can go wrong, by the names that the command line uses. */
 public enum FaultKind {
@@ -74,25 +72,5 @@ public enum FaultKind {
 
     public String word() {
         return word;
-    }
-
-    /** {@code all}, {@code none}, or names with commas between them. Throws {@link IllegalArgumentException}. */
-    public static Set<FaultKind> parse(String text) {
-        return switch (text) {
-            case "all" -> ALL;
-            case "none" -> Set.of();
-            default ->
-                FaultSelection.inOrder(Arrays.stream(text.split(",", -1))
-                        .map(name -> named(name.strip()))
-                        .toList());
-        };
-    }
-
-    private static FaultKind named(String word) {
-        return ALL.stream()
-                .filter(kind -> kind.word.equals(word))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no fault is called '" + word + "'; there are "
-                        + ALL.stream().map(FaultKind::word).collect(Collectors.joining(", "))));
     }
 }

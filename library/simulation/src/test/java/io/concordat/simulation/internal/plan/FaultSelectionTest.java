@@ -10,9 +10,10 @@ import org.junit.jupiter.api.Test;
 class FaultSelectionTest {
     @Test
     void namesReadAsOnTheCommandLine() {
-        assertThat(FaultKind.parse("crash,one-way")).containsExactlyInAnyOrder(FaultKind.CRASH, FaultKind.ONE_WAY);
-        assertThat(FaultKind.parse("all")).containsExactlyInAnyOrder(FaultKind.values());
-        assertThat(FaultKind.parse("none")).isEmpty();
+        assertThat(FaultSelection.parse("crash,one-way").faults())
+                .containsExactlyInAnyOrder(FaultKind.CRASH, FaultKind.ONE_WAY);
+        assertThat(FaultSelection.parse("all").faults()).containsExactlyInAnyOrder(FaultKind.values());
+        assertThat(FaultSelection.parse("none").faults()).isEmpty();
     }
 
     @Test
@@ -34,7 +35,7 @@ class FaultSelectionTest {
 
     @Test
     void anUnknownNameIsRefusedAndTheKnownOnesAreNamed() {
-        assertThatThrownBy(() -> FaultKind.parse("crash,meteor"))
+        assertThatThrownBy(() -> FaultSelection.parse("crash,meteor"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("meteor")
                 .hasMessageContaining("powercut-all");
