@@ -33,5 +33,6 @@ module io.concordat.client {
             io.concordat.simulation;
     exports io.concordat.client.internal.session to
             io.concordat.services,
-            io.concordat.simulation;
+            io.concordat.simulation,
+            io.concordat.spring;
 }

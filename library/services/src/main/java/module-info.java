@@ -8,8 +8,6 @@ module io.concordat.services {
     exports io.concordat.services.counter;
     exports io.concordat.services.limiter;
     exports io.concordat.services.lock;
-    exports io.concordat.services.internal to
-            io.concordat.etcd;
     exports io.concordat.services.internal.catalog to
             io.concordat.node,
             io.concordat.simulation;

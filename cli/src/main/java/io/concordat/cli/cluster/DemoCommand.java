@@ -5,7 +5,7 @@ import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.GroupSize;
 import io.concordat.cli.internal.Output;
 import io.concordat.cli.internal.ResultCommand;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClientFile;

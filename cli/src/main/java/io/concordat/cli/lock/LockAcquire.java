@@ -4,7 +4,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.cli.internal.ClientOptions;
 import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.proof.WriteOptions;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.error.ErrorCode;
 import io.concordat.node.internal.json.Json;
 import io.concordat.remote.internal.connection.ClusterConnection;

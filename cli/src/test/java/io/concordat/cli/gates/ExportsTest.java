@@ -34,8 +34,6 @@ class ExportsTest {
             // The Javadoc of DurableStore recommends them.
             "api.StoreDigest",
             "node.RocksDbLibrary",
-            // Only the manual of 0.14 names it.
-            "client.ClientSession",
             // Other packages need them, and they need what their own package hides.
             "jepsen.check.Knossos",
             "jepsen.check.SearchAlgorithm",

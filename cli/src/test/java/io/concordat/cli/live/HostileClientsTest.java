@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.files.ClientFile;
 import io.concordat.remote.internal.connection.ClusterConnection;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.concordat.jepsen.workload;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.client.internal.session.SessionListener;
 import io.concordat.error.ErrorCode;
 import io.concordat.jepsen.check.internal.Quotations;

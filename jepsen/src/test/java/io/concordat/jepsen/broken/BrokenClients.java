@@ -1,6 +1,6 @@
 package io.concordat.jepsen.broken;
 
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.jepsen.model.Model;
 import io.concordat.jepsen.model.internal.Counter;
 import io.concordat.jepsen.workload.ClusterWorkload;

@@ -2,8 +2,8 @@ package io.concordat.jepsen.broken;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.client.ClientSession;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.jepsen.check.Checker.Judgement.Validity;
 import io.concordat.jepsen.check.Verdict;
 import io.concordat.jepsen.cluster.LinkConditions;

@@ -14,6 +14,7 @@ import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.transport.Frame;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

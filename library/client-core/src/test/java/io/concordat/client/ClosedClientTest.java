@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.ClientSetup;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;

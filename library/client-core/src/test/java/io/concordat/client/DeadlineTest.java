@@ -13,6 +13,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.client.internal.group.ServiceContext;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.client.internal.session.ObservedSession;
 import io.concordat.client.internal.session.SessionListener;
 import java.time.Duration;

@@ -16,6 +16,7 @@ import io.concordat.change.Roster;
 import io.concordat.client.internal.change.Administration;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.group.ServiceContext;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.client.internal.session.SessionListener;
 import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;

@@ -11,6 +11,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.internal.Protobuf;
 import io.concordat.client.internal.link.Messages.Answer;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.transport.Frame;

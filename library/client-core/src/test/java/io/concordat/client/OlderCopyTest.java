@@ -6,6 +6,7 @@ import static io.concordat.client.ClientFixture.submit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
+import io.concordat.client.internal.session.ClientSession;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

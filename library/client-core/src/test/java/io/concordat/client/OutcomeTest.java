@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.session.ClientSession;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,6 +3,7 @@ package io.concordat.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.client.FakeNodes.Arrived;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import java.time.Duration;

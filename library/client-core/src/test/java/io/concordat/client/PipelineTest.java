@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.config.Limits;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Condition;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.Waiting;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.client.internal.session.SessionListener;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;

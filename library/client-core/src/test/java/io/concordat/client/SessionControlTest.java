@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.client.internal.group.ServiceContext;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.client.internal.session.SessionListener;
 import io.concordat.error.ErrorCode;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import java.util.Collections;

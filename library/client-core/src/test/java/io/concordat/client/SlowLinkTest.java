@@ -6,6 +6,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.FakeNodes.Arrived;
 import io.concordat.client.internal.link.ClientSetup;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import java.time.Duration;

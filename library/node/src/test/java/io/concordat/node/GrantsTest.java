@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.group.ClientGroup;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.remote.ConcordatAdmin;

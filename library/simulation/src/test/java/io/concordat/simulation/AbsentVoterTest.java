@@ -3,7 +3,7 @@ package io.concordat.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.simulation.CrowdedCluster.Member;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.concordat.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.Map;
 import java.util.stream.IntStream;

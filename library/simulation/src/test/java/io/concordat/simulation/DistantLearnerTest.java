@@ -4,7 +4,7 @@ import static io.concordat.simulation.ScriptedChanges.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.cpu.Costs;

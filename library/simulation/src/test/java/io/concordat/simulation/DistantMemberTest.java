@@ -8,7 +8,7 @@ import io.concordat.api.Outcome;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.config.Settings;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;

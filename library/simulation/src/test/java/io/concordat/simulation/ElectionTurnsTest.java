@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
 import io.concordat.client.internal.change.Administration;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.engine.internal.host.ReplicaHost;
 import java.time.Duration;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.client.internal.session.SessionListener;
 import java.time.Duration;
 import java.util.ArrayList;

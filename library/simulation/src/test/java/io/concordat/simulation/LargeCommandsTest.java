@@ -9,7 +9,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.settings.CommandLimits;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.config.Settings;
 import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.pbft.PbftFactory;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static io.concordat.simulation.ScriptedChanges.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.simulation.CrowdedCluster.Member;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;

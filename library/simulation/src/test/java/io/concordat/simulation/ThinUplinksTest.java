@@ -10,7 +10,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.simulation.internal.network.SimulatedLink;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.concordat.api.KeyedStore;
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.parts.GroupLimits;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.raft.RaftFactory;

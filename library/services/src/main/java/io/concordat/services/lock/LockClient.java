@@ -2,12 +2,12 @@ package io.concordat.services.lock;
 
 import io.concordat.api.Group;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
 import io.concordat.client.internal.CloseHooks;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.client.internal.group.ServiceContext;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.error.ErrorCode;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.lock.LockMessages.LockOwner;

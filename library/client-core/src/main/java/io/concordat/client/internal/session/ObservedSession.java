@@ -2,7 +2,6 @@ package io.concordat.client.internal.session;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
 import io.concordat.client.internal.ObservedCalls;
 import io.concordat.client.internal.link.ClientContext;
 import java.time.Duration;

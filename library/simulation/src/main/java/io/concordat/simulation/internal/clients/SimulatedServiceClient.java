@@ -2,8 +2,8 @@ package io.concordat.simulation.internal.clients;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
 import io.concordat.client.internal.core.ClientCore;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.services.ServiceLink;

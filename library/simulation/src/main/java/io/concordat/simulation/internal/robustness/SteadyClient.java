@@ -2,7 +2,7 @@ package io.concordat.simulation.internal.robustness;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
-import io.concordat.client.ClientSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.monitor.PaddedCommands;
 import io.concordat.simulation.internal.time.Incarnation;

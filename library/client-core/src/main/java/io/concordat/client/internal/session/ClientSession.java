@@ -1,4 +1,4 @@
-package io.concordat.client;
+package io.concordat.client.internal.session;
 
 import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
