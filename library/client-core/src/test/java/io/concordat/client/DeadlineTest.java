@@ -14,7 +14,6 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.client.internal.group.ServiceContext;
 import io.concordat.client.internal.session.ClientSession;
-import io.concordat.client.internal.session.ObservedSession;
 import io.concordat.client.internal.session.SessionListener;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,11 +77,11 @@ class DeadlineTest {
         ServiceContext context = ServiceContext.of(world.client);
         ClientSession session = context.startSession(TTL, SessionListener.NONE);
         stopAllNodes();
-        CompletableFuture<Outcome> early = context.submit((ObservedSession) session, X, LONG, ofMillis(200));
+        CompletableFuture<Outcome> early = context.submit(session, X, LONG, ofMillis(200));
         world.runtime.run(ofMillis(201));
         assertRefused(early, "NO_QUORUM");
         startAllNodes();
-        CompletableFuture<Outcome> slow = context.submit((ObservedSession) session, X, LONG, ofMillis(200));
+        CompletableFuture<Outcome> slow = context.submit(session, X, LONG, ofMillis(200));
         world.runtime.run(ofSeconds(1));
         assertThat(slow).isNotDone();
     }

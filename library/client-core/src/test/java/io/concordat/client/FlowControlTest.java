@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Outcome;
 import io.concordat.client.internal.session.ClientSession;
-import io.concordat.client.internal.session.ObservedSession;
 import io.concordat.config.Limits;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,9 +70,7 @@ class FlowControlTest {
     void endedSessionsFreeTheirRoom() {
         List<ClientSession> sessions = everybodySubmits();
         long answered = nodes.arrived.size();
-        sessions.stream()
-                .limit(answered)
-                .forEach(s -> ((ObservedSession) s).core().end(new Outcome.Refused("SESSION_LOST", "over")));
+        sessions.stream().limit(answered).forEach(s -> s.core().end(new Outcome.Refused("SESSION_LOST", "over")));
         world.settle();
         assertThat(nodes.arrived).hasSizeGreaterThan((int) answered);
     }

@@ -8,7 +8,7 @@ import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.Waiting;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.group.ServiceContext;
-import io.concordat.client.internal.session.ObservedSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.client.internal.session.SessionListener;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Clock;
@@ -53,7 +53,7 @@ final class LockSession implements SessionListener, Waiting {
     private final AtomicLong acquisitions = new AtomicLong();
     private final AtomicInteger undecided = new AtomicInteger();
 
-    private final ObservedSession session;
+    private final ClientSession session;
     /** The local time until which the session certainly lasts. */
     private long lastsUntil = Long.MIN_VALUE;
 
@@ -70,7 +70,7 @@ final class LockSession implements SessionListener, Waiting {
         this.session = context.startSession(options.session(), this);
     }
 
-    ObservedSession session() {
+    ClientSession session() {
         return session;
     }
 

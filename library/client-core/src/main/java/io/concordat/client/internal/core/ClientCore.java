@@ -36,7 +36,6 @@ import io.concordat.client.internal.routing.Router;
 import io.concordat.client.internal.routing.Routing;
 import io.concordat.client.internal.session.ClientSession;
 import io.concordat.client.internal.session.LimitsRefresh;
-import io.concordat.client.internal.session.ObservedSession;
 import io.concordat.client.internal.session.SessionCore;
 import io.concordat.client.internal.session.SessionListener;
 import io.concordat.client.internal.session.SessionTable;
@@ -210,7 +209,7 @@ public final class ClientCore implements AutoCloseable {
     private CompletableFuture<ClientSession> open(
             @Nullable Bytes nonce, Duration timeToLive, Duration timeout, SessionListener listener) {
         SessionCore session = sessions.start(nonce, timeToLive, timeout, listener.receiver(), SessionCore.Use.EXPLICIT);
-        return session.whenOpen(new ObservedSession(session, context));
+        return session.whenOpen(new ClientSession(session, context));
     }
 
     public boolean followsEpochs() {

@@ -5,7 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientException;
 import io.concordat.client.internal.ObservedCalls;
 import io.concordat.client.internal.core.ClientCore;
-import io.concordat.client.internal.session.ObservedSession;
+import io.concordat.client.internal.session.ClientSession;
 import io.concordat.client.internal.session.SessionCore;
 import io.concordat.client.internal.session.SessionListener;
 import io.concordat.config.Limits;
@@ -64,24 +64,24 @@ public final class ServiceContext {
      * A session that takes commands at once, so that their timeouts include its opening. A command that it refuses with
      * SESSION_UNKNOWN may be submitted to a new one.
      */
-    public ObservedSession startSession(Duration timeToLive, SessionListener listener) {
-        return new ObservedSession(
+    public ClientSession startSession(Duration timeToLive, SessionListener listener) {
+        return new ClientSession(
                 client.sessions.start(timeToLive, listener.receiver(), SessionCore.Use.ON_DEMAND), client.context);
     }
 
     /** Fails with {@link ClientException} if {@code session} is not open within {@code timeout}. */
-    public CompletableFuture<ObservedSession> awaitOpen(ObservedSession session, Duration timeout) {
+    public CompletableFuture<ClientSession> awaitOpen(ClientSession session, Duration timeout) {
         return session.core().awaitOpen(session, timeout);
     }
 
-    /** As {@link ObservedSession#submit}, but ends after {@code inOutage} already if no quorum accepts connections. */
+    /** As {@link ClientSession#submit}, but ends after {@code inOutage} already if no quorum accepts connections. */
     public CompletableFuture<Outcome> submit(
-            ObservedSession session, Bytes command, Duration timeout, Duration inOutage) {
+            ClientSession session, Bytes command, Duration timeout, Duration inOutage) {
         return observed(() -> session.core().submit(command, timeout, inOutage));
     }
 
     /** For the renewal of a lease. It overtakes the session's unsent commands, so it must not depend on them. */
-    public CompletableFuture<Outcome> submitRenewal(ObservedSession session, Bytes command, Duration timeout) {
+    public CompletableFuture<Outcome> submitRenewal(ClientSession session, Bytes command, Duration timeout) {
         return observed(() -> session.core().submitRenewal(command, timeout));
     }
 
