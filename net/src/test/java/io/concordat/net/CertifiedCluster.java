@@ -4,6 +4,7 @@ import io.concordat.config.Limits;
 import io.concordat.net.internal.certificate.TlsCertificates;
 import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.net.internal.trust.Security;
+import io.concordat.net.internal.trust.SettingValues;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientDialer;
 import java.net.InetSocketAddress;
@@ -49,14 +50,16 @@ final class CertifiedCluster implements AutoCloseable {
 
     String dial(Ed25519Key key, TlsCertificates certificates, int node, InetSocketAddress at) throws Exception {
         CompletableFuture<String> answer = new CompletableFuture<>();
-        try (NettyDialer dialer = new NettyDialer(new NettyDialer.Config(
-                TestCluster.CLUSTER,
-                new TreeMap<>(),
-                false,
-                new TreeMap<>(Map.of(node, at)),
-                security(key, certificates),
-                Limits.DEFAULTS,
-                1))) {
+        try (NettyDialer dialer = new NettyDialer(
+                new NettyDialer.Config(
+                        TestCluster.CLUSTER,
+                        new TreeMap<>(),
+                        false,
+                        new TreeMap<>(Map.of(node, at)),
+                        security(key, certificates),
+                        Limits.DEFAULTS,
+                        1),
+                SettingValues.AS_TEXT)) {
             dialer.dial(node, new ClientDialer.Listener() {
                 @Override
                 public void opened(ClientDialer.Link link) {

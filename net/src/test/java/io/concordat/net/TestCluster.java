@@ -89,7 +89,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     public Security security(Ed25519Key key) {
-        return tls ? Security.tls(key, trust()) : Security.insecure(key.publicKey());
+        return tls ? Security.tls(key, trust(), null) : Security.insecure(key.publicKey());
     }
 
     public NettyTransport.Config config(int node) {
@@ -139,8 +139,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     NettyDialer dialer(Ed25519Key key, boolean asAdmin) {
-        NettyDialer dialer = new NettyDialer(new NettyDialer.Config(
-                CLUSTER, new TreeMap<>(), asAdmin, clientAddresses, security(key), Limits.DEFAULTS, 1));
+        NettyDialer dialer = new NettyDialer(
+                new NettyDialer.Config(
+                        CLUSTER, new TreeMap<>(), asAdmin, clientAddresses, security(key), Limits.DEFAULTS, 1),
+                SettingValues.AS_TEXT);
         open.add(dialer);
         return dialer;
     }

@@ -62,7 +62,7 @@ final class StoredNode implements AutoCloseable {
             throw e;
         }
         tail = opened.tail();
-        writer = new LogWriter(loop, disk, loop);
+        writer = new LogWriter(loop, disk, loop, () -> {});
     }
 
     static StoredNode first(Path data) throws IOException {

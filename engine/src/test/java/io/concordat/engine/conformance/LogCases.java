@@ -60,7 +60,7 @@ final class LogCases {
         private int submitted;
 
         private WriteJob(Disk disk) {
-            writer = new LogWriter(loop, disk, loop);
+            writer = new LogWriter(loop, disk, loop, () -> {});
         }
 
         private void submit(RecordLog log, LogWrite write) {

@@ -63,7 +63,8 @@ class InterruptedRunTest {
         TestedCluster.make(
                         Path.of(args[0]).resolveSibling("cluster"),
                         layout,
-                        (node, process) -> process.command("/bin/sh", "-c", slowNode, args[0]))
+                        (node, process) -> process.command("/bin/sh", "-c", slowNode, args[0]),
+                        null)
                 .processes()
                 .startAll(Duration.ofMinutes(1));
     }

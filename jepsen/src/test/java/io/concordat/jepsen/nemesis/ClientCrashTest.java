@@ -35,7 +35,7 @@ class ClientCrashTest {
         int port = PortAllocator.freeRun(20);
         TestedCluster.Layout layout = new TestedCluster.Layout(
                 "raft", 1, port, 1, 1, "", Map.of(), TestedCluster.Addresses.LOOPBACK, LinkConditions.GOOD);
-        try (TestedCluster cluster = TestedCluster.make(home.resolve("c"), layout, (node, process) -> {});
+        try (TestedCluster cluster = TestedCluster.make(home.resolve("c"), layout, (node, process) -> {}, null);
                 FaultTools tools = new FaultTools(home, Set.of(), 1, port);
                 Node member = Concordat.node(home.resolve("c/node-1")).start();
                 ClusterConnection victim = cluster.connect(0);

@@ -186,7 +186,8 @@ class FaultSchedulerTest {
                 lasted.putIfAbsent(fault.nemesis(), Duration.ofNanos(fault.healing() - fault.injected()));
             }
         };
-        try (TestedCluster cluster = TestedCluster.make(directory.resolve("cluster"), layout, (node, process) -> {});
+        try (TestedCluster cluster =
+                        TestedCluster.make(directory.resolve("cluster"), layout, (node, process) -> {}, null);
                 FaultTools tools = new FaultTools(directory, Set.of(), 3, 20_000)) {
             NemesisContext context = new NemesisContext(cluster, new Random(1), tools, new NoClients());
             List<Selection> chosen = Arrays.stream(nemeses)

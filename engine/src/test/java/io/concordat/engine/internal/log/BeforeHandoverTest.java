@@ -63,7 +63,7 @@ class BeforeHandoverTest {
     void readyDoesNotCoverALaterSignOfALoss() throws Exception {
         long signed = ready(start(11).log(), 0);
         RecordLog second = start(22).log();
-        new LogWriter(loop, disk, loop).stateLost(second);
+        new LogWriter(loop, disk, loop, () -> {}).stateLost(second);
 
         assertThat(second.lossEndsIn(handoverWith(signed), 0)).isFalse();
     }
@@ -90,7 +90,7 @@ class BeforeHandoverTest {
     void readyDoesNotCoverALogThatHasLostItsHandover() throws Exception {
         RecordLog log = start(11).log();
         EpochHistory next = handoverWith(ready(log, 0));
-        new LogWriter(loop, disk, loop)
+        new LogWriter(loop, disk, loop, () -> {})
                 .enter(
                         log,
                         new LogWriter.Entered(next, EpochRecords.firstPosition(next), true),
@@ -136,7 +136,7 @@ class BeforeHandoverTest {
     /** {@code atPeers}: the highest start of the lost disk that a peer has seen. */
     private long ready(RecordLog log, long atPeers) {
         CompletableFuture<Long> incarnation =
-                new LogWriter(loop, disk, loop).incarnationForReady(List.of(log), atPeers);
+                new LogWriter(loop, disk, loop, () -> {}).incarnationForReady(List.of(log), atPeers);
         loop.runAll();
         loop.advance(1_000_000_000L);
         assertThat(incarnation).isDone();
@@ -149,7 +149,7 @@ class BeforeHandoverTest {
     }
 
     private void enter(RecordLog log, EpochHistory next) {
-        new LogWriter(loop, disk, loop)
+        new LogWriter(loop, disk, loop, () -> {})
                 .enter(
                         log,
                         new LogWriter.Entered(next, EpochRecords.firstPosition(next), false),

@@ -52,7 +52,7 @@ class EpochEntryTest {
         RecordLog log = open(on).log();
         List<RecordOp> ops =
                 chain.stream().skip(1).<RecordOp>map(RecordOp.Put::of).toList();
-        new LogWriter(loop, on, loop)
+        new LogWriter(loop, on, loop, () -> {})
                 .submit(
                         log,
                         new LogWrite(1, ops, new HardState(9, 2), TestEpochs.position(chain.get(5))),
@@ -64,7 +64,7 @@ class EpochEntryTest {
     private void enter(RecordLog log, boolean stateLost) throws MalformedException {
         EpochHistory next = TestEpochs.ended(
                 origin, TestEpochs.position(chain.get(3)), raft.next().withProtocol("pbft"));
-        new LogWriter(loop, disk, loop)
+        new LogWriter(loop, disk, loop, () -> {})
                 .enter(
                         log,
                         new LogWriter.Entered(next, EpochRecords.firstPosition(next), stateLost),

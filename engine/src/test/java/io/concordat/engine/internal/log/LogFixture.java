@@ -44,7 +44,7 @@ final class LogFixture {
         this.context = context(group);
         this.opened = open(disk, group);
         this.tail = opened.tail();
-        this.writer = new LogWriter(loop, disk, loop);
+        this.writer = new LogWriter(loop, disk, loop, () -> {});
     }
 
     static LogFixture fresh(Disk disk) throws StorageException {

@@ -20,10 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param trust empty in an insecure cluster
  */
 public record Security(@Nullable TlsIdentity identity, Bytes publicKey, PinnedTrust trust) {
-    public static Security tls(Ed25519Key key, PinnedTrust trust) {
-        return tls(key, trust, null);
-    }
-
     /** {@code certificates} are checked in addition to the pinned keys. */
     public static Security tls(Ed25519Key key, PinnedTrust trust, @Nullable TlsCertificates certificates) {
         return new Security(new TlsIdentity(key, certificates), key.publicKey(), trust);
