@@ -4,6 +4,7 @@ import io.concordat.cli.internal.CommandFailed;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.FileErrors;
 import io.concordat.jepsen.history.internal.SafeText;
+import io.concordat.storage.internal.files.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,11 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Resolves Knossos at its first use and keeps its jars. The resolver is Clojure's tools.deps, which runs in a process
@@ -84,11 +83,7 @@ final class KnossosInstallation {
                 throw e;
             }
         } finally {
-            try (Stream<Path> all = Files.walk(work)) {
-                for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
+            DurableFiles.deleteTree(work);
         }
     }
 
