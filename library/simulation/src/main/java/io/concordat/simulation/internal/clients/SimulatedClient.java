@@ -568,7 +568,7 @@ public final class SimulatedClient {
 
         @Override
         public void lost(String code) {
-            if (session == of) {
+            if (Objects.equals(session, of)) {
                 session = null;
             }
         }
