@@ -65,7 +65,7 @@
           <configuration>
             <!-- Javadoc 17 crashes on a type nested in an undocumented record, unless it reads that from a class file. -->
             <legacyMode>true</legacyMode>
-            <sourcepath>src/main/java/io/concordat/remote;src/main/java/io/concordat/node/config</sourcepath>
+            <sourcepath>src/main/java/io/concordat/remote</sourcepath>
             <sourceFileIncludes>*.java</sourceFileIncludes>
             <additionalDependencies>
               <additionalDependency>

@@ -93,7 +93,7 @@ final class RocksCleaner implements AutoCloseable {
         }
     }
 
-    /** As {@link io.concordat.engine.disk.KeyValueStore#purge}. It does not wait for a quiet moment. */
+    /** As {@link io.concordat.engine.internal.log.disk.KeyValueStore#purge}. It does not wait for a quiet moment. */
     CompletableFuture<?> purge() {
         return CompletableFuture.runAsync(
                 () -> {

@@ -60,7 +60,7 @@ final class Upkeep {
         passAfter(Duration.ZERO);
     }
 
-    /** As {@link io.concordat.engine.disk.KeyValueStore#purge}. */
+    /** As {@link io.concordat.engine.internal.log.disk.KeyValueStore#purge}. */
     CompletableFuture<?> purge() {
         CompletableFuture<Boolean> purged = new CompletableFuture<>();
         after(Duration.ZERO, () -> {
