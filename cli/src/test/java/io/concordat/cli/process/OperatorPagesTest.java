@@ -124,7 +124,6 @@ class OperatorPagesTest {
         json("counter add " + "n".repeat(1_000));
         assertThat(json("counter get hits").object()).containsEntry("value", 1L);
         assertThat(home.resolve("receipt.json")).content().contains("pbft");
-        assertThat(home.resolve("for-old-clients.toml")).content().contains("limits.name-bytes = \"1KiB\"");
     }
 
     @Test

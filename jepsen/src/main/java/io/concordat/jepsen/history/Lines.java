@@ -36,6 +36,10 @@ final class Lines {
         while (hasMore()) {
             int from = at;
             while (at < filled && buffer[at] != '\n' && buffer[at] != '\r') {
+                if (buffer[at] == 0) {
+                    // Events in UTF-16 that a shell has appended would be skipped like any other message.
+                    throw new MalformedHistoryException(SavedText.refusal(number));
+                }
                 at++;
             }
             if (line.length() + at - from > ReadLimits.LINE_CHARACTERS) {

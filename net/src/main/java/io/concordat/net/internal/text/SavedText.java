@@ -7,6 +7,7 @@ import static org.apache.commons.io.ByteOrderMark.UTF_BOM;
 
 import java.io.ByteArrayInputStream;
 import java.io.CharConversionException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -29,7 +30,7 @@ public final class SavedText {
         @SuppressWarnings("deprecation") // A program may bring a version before 2.12, which lacks the builder.
         BOMInputStream in = new BOMInputStream(saved, UTF_8, UTF_16LE, UTF_16BE);
         return new InputStreamReader(
-                in,
+                in.hasBOM(UTF_16LE) ? new WithoutAppendedLines(in) : in,
                 Charset.forName(Objects.requireNonNullElse(in.getBOMCharsetName(), "UTF-8"))
                         .newDecoder()
                         .onMalformedInput(CodingErrorAction.REPLACE)
@@ -69,6 +70,27 @@ public final class SavedText {
         StringWriter text = new StringWriter(saved.length);
         reader(new ByteArrayInputStream(saved)).transferTo(text);
         return text.toString();
+    }
+
+    /** Lines of UTF-8 that a shell has appended to UTF-16 would read as one line of Chinese, and be skipped. */
+    private static final class WithoutAppendedLines extends FilterInputStream {
+        private byte last;
+
+        WithoutAppendedLines(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read(byte[] to, int from, int most) throws IOException {
+            int count = super.read(to, from, most);
+            if (count > 0) {
+                last = to[from + count - 1];
+            } else if (count < 0 && last == '\n') {
+                throw new CharConversionException(
+                        "the text begins in UTF-16, but ends in another encoding; save all of it as UTF-8");
+            }
+            return count;
+        }
     }
 
     public static String refusal(long line) {
