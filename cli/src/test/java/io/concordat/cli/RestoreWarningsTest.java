@@ -14,8 +14,7 @@ class RestoreWarningsTest {
 
     @Test
     void aFloorThatIsAheadOfTheClockIsReportedToTheOperatorAndInTheResult() throws Exception {
-        Path backup =
-                Path.of(getClass().getResource("/released/0.3/pbft.backup").toURI());
+        Path backup = Path.of("../checks/stored-data/samples/0.3/pbft.backup").toAbsolutePath();
         Ran restored = Ran.json(
                         "restore", backup.toString(), home.resolve("r").toString(), "--floor=" + YEAR_2100_MICROS)
                 .exits(0);
