@@ -32,6 +32,8 @@ module io.concordat.client {
             io.concordat.remote,
             io.concordat.simulation;
     exports io.concordat.client.internal.session to
+            io.concordat.node,
+            io.concordat.remote,
             io.concordat.services,
             io.concordat.simulation,
             io.concordat.spring;

@@ -27,10 +27,14 @@ public final class SavedText {
 
     /** The caller must refuse what it uses of the text if that {@linkplain #isDamaged is damaged}. */
     public static Reader reader(InputStream saved) throws IOException {
+        return reader(saved, true);
+    }
+
+    private static Reader reader(InputStream saved, boolean isText) throws IOException {
         @SuppressWarnings("deprecation") // A program may bring a version before 2.12, which lacks the builder.
         BOMInputStream in = new BOMInputStream(saved, UTF_8, UTF_16LE, UTF_16BE);
         return new InputStreamReader(
-                in.hasBOM(UTF_16LE) ? new WithoutAppendedLines(in) : in,
+                isText && in.hasBOM(UTF_16LE) ? new WithoutAppendedLines(in) : in,
                 Charset.forName(Objects.requireNonNullElse(in.getBOMCharsetName(), "UTF-8"))
                         .newDecoder()
                         .onMalformedInput(CodingErrorAction.REPLACE)
@@ -56,7 +60,7 @@ public final class SavedText {
      * characters are refused, because UTF-16 without a mark has them.
      */
     public static String decodeAround(byte[] saved, String origin) throws IOException {
-        String text = decodeAnything(saved);
+        String text = all(reader(new ByteArrayInputStream(saved)));
         int zero = text.indexOf(0);
         if (zero >= 0) {
             throw new CharConversionException(
@@ -67,8 +71,12 @@ public final class SavedText {
 
     /** For a search in a file that may be binary. */
     public static String decodeAnything(byte[] saved) throws IOException {
-        StringWriter text = new StringWriter(saved.length);
-        reader(new ByteArrayInputStream(saved)).transferTo(text);
+        return all(reader(new ByteArrayInputStream(saved), false));
+    }
+
+    private static String all(Reader reader) throws IOException {
+        StringWriter text = new StringWriter();
+        reader.transferTo(text);
         return text.toString();
     }
 
