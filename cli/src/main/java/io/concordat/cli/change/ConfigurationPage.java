@@ -48,7 +48,7 @@ final class ConfigurationPage {
         List<ConfigKey> others = ConfigKeys.all().stream()
                 .filter(key -> !FIRST.contains(key.name()))
                 .toList();
-        try (InputStream text = Output.class.getResourceAsStream("configuration.txt")) {
+        try (InputStream text = Output.class.getResourceAsStream("/io/concordat/cli/configuration.txt")) {
             return new String(Objects.requireNonNull(text).readAllBytes(), StandardCharsets.UTF_8)
                     .replace(
                             "{{first}}",

@@ -24,7 +24,7 @@ final class CommandsPage {
     private CommandsPage() {}
 
     static String markdown(CommandSpec program) throws IOException {
-        try (InputStream text = Output.class.getResourceAsStream("commands.txt")) {
+        try (InputStream text = Output.class.getResourceAsStream("/io/concordat/cli/commands.txt")) {
             return new String(Objects.requireNonNull(text).readAllBytes(), StandardCharsets.UTF_8)
                     .replace("{{commands}}", lines(commands(program).map(CommandsPage::row)))
                     .replace(
