@@ -74,7 +74,8 @@ public final class OlderReleases {
                 ? null
                 : refused(node + "runs release 0.14 or older, which cannot run beside " + Release.NUMBER
                         + " in engine revision " + revision
-                        + ". Start all members with 0.14 and run its `concordat upgrade` first, or stop all members and start them with "
+                        + ". Start all members with 0.14 and run its `concordat upgrade` first,"
+                        + " or stop all members and start them with "
                         + Release.NUMBER + ". See " + Release.PAGE);
     }
 
