@@ -61,6 +61,7 @@ module io.concordat.core {
             io.concordat.net,
             io.concordat.node,
             io.concordat.pbft,
+            io.concordat.records,
             io.concordat.remote,
             io.concordat.services,
             io.concordat.simulation;

@@ -127,7 +127,6 @@ class MovingLedgerTest {
             cluster.upgrade();
             assertThat(ledger.call(new Add("a999", 1)).get()).isEqualTo(1_000);
             assertThat(takeWarnings())
-                    .anyMatch(line -> line.contains("proposed version opens 'balances'") && line.contains("onDisk"))
                     .anyMatch(line -> line.contains("2500 entries of 'balances'") && line.contains("reconcile"))
                     .noneMatch(line -> line.contains("stay behind") && line.contains("onDisk"))
                     .anyMatch(line -> line.contains("begins empty, and 1 entries"));
@@ -175,13 +174,15 @@ class MovingLedgerTest {
 
                 @Override
                 public void open(KeyedState state) {
+                    // Without the parts in the heap, the upgrade is refused.
+                    new Payments().open(state);
                     new Payments().open(store.state());
                 }
             }));
             cluster.upgrade();
             assertThat(takeWarnings())
                     .anyMatch(line -> line.contains("the request ids 'ids'"))
-                    .anyMatch(line -> line.contains("opens the outbox 'notices'"))
+                    .anyMatch(line -> line.contains("entries of the outbox 'notices'"))
                     .noneMatch(line -> line.contains("the scope"));
         }
     }

@@ -11,6 +11,7 @@ import example.SeatHolds.Until;
 import io.concordat.Concordat;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
+import io.concordat.api.StateSchema;
 import io.concordat.bytes.Bytes;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.raft.RaftFactory;
@@ -174,6 +175,11 @@ class SimulatedUpgradeTest {
         Simulation simulation = calm(version("1")).upgradeTo(() -> new SeatHolds("2") {
             @Override
             protected void open(KeyedState state, Handlers on) {
+                StateSchema.of(state)
+                        .abandons("held")
+                        .abandons("holds")
+                        .abandons("ids")
+                        .abandons("notices");
                 super.open(state.scoped(Bytes.utf8("new")), on);
             }
         });

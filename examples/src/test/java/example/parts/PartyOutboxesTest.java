@@ -7,6 +7,7 @@ import io.concordat.api.Codec;
 import io.concordat.api.PartyOutboxes;
 import io.concordat.api.StateOutbox;
 import io.concordat.api.internal.OpenOutboxes;
+import io.concordat.api.internal.Schema;
 import io.concordat.bytes.Hash;
 import io.concordat.records.RecordCodec;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ class PartyOutboxesTest {
     @Test
     void messagesAndGaugesFollowAPlainListThroughRestores() {
         record Message(String party, long number, long serial) {}
-        OpenOutboxes opened = OpenOutboxes.madeBy(() -> open(Codec.UTF8));
+        OpenOutboxes opened = new Schema().fill(() -> open(Codec.UTF8), () -> "1").outboxes;
         List<Message> waiting = new ArrayList<>();
         Map<String, Long> last = new HashMap<>();
         Random random = new Random(1);
@@ -72,7 +73,7 @@ class PartyOutboxesTest {
 
     @Test
     void oneAcknowledgementRemovesAWholePageButNoMore() {
-        OpenOutboxes opened = OpenOutboxes.madeBy(() -> open(Codec.UTF8));
+        OpenOutboxes opened = new Schema().fill(() -> open(Codec.UTF8), () -> "1").outboxes;
         for (int i = 0; i < 1_500; i++) {
             outboxes.add("a", "m", calls);
         }
@@ -103,11 +104,15 @@ class PartyOutboxesTest {
     @Test
     void theGaugesIncludeWhatAnEarlierOutboxOfThatNameStillHolds() {
         StateOutbox<String> earlier = new StateOutbox<>(calls.state, "out", Codec.UTF8);
-        OpenOutboxes opened = OpenOutboxes.madeBy(() -> {
-            calls.activate(new Orders());
-            open(Codec.UTF8);
-            open(Codec.UTF8);
-        });
+        OpenOutboxes opened = new Schema()
+                .fill(
+                        () -> {
+                            calls.activate(new Orders());
+                            open(Codec.UTF8);
+                            open(Codec.UTF8);
+                        },
+                        () -> "1")
+                .outboxes;
         calls.floor = 6;
         earlier.add("old", calls);
         outboxes.add("a", "new", calls);

@@ -19,6 +19,7 @@ import io.concordat.api.StateOutbox;
 import io.concordat.api.TypedGroup;
 import io.concordat.api.internal.FailedAfterProgress;
 import io.concordat.api.internal.OpenOutboxes;
+import io.concordat.api.internal.Schema;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.node.RocksDbStores;
@@ -193,7 +194,7 @@ class RelayTest {
     @Test
     void theGaugeCountsTheBacklogAcrossRestores() throws Exception {
         DirectCalls calls = new DirectCalls();
-        OpenOutboxes outboxes = OpenOutboxes.madeBy(() -> calls.activate(new Orders()));
+        OpenOutboxes outboxes = new Schema().fill(() -> calls.activate(new Orders()), () -> "1").outboxes;
         for (long i = 1; i <= 200; i++) {
             calls.floor = (i / 70) << 40;
             calls.submit(new Orders.Place("id" + i, 1));

@@ -9,6 +9,7 @@ import example.parts.Orders.Several;
 import io.concordat.api.Command;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateRequests;
+import io.concordat.api.internal.OldRevisionCall;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import java.time.Duration;
@@ -157,7 +158,8 @@ class RequestIdsTest {
         Reply first = calls.submit(ORDER);
         calls.clientVersion = "2";
         Place withFee = new Place("b", 0, 3);
-        Reply second = calls.submit(withFee);
+        // Only before revision 10 is a request served without a value of a later version.
+        Reply second = new OldRevisionCall(9, what -> {}).run(() -> calls.submit(withFee));
         calls.activate(new Orders("2", Orders.RETENTION));
         assertThat(calls.submit(ORDER)).isEqualTo(first);
         assertThat(calls.submit(withFee)).isEqualTo(second);

@@ -40,7 +40,12 @@ final class CheckedCodec<T> {
     /** Null is passed on, because logged commands that have read it must keep their results. */
     @Nullable
     T decodeStored(Bytes bytes) throws MalformedException {
-        return bytes.equals(codec.nullBytes()) ? null : codec.decodeReportingSkips(bytes, SkipWarning.STORED);
+        return decodeStored(bytes, new SkippedValues());
+    }
+
+    @Nullable
+    T decodeStored(Bytes bytes, SkippedValues skipped) throws MalformedException {
+        return bytes.equals(codec.nullBytes()) ? null : codec.decodeReportingSkips(bytes, skipped);
     }
 
     @SuppressWarnings("NullAway") // Only a call shows whether the codec accepts null.
@@ -50,6 +55,15 @@ final class CheckedCodec<T> {
             return declared != null ? declared : codec.encode(null);
         } catch (RuntimeException refused) {
             return null;
+        }
+    }
+
+    /** A stored key, for a message. */
+    static String describe(Codec<?> keys, Bytes key) {
+        try {
+            return "'" + keys.decode(key) + "'";
+        } catch (MalformedException | RuntimeException e) {
+            return key.toHex();
         }
     }
 

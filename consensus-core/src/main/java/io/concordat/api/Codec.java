@@ -65,7 +65,7 @@ public interface Codec<T> {
     }
 
     /**
-     * As {@link #decode}, and reports what the bytes have but the value lacks, so that members can warn of the loss. By
+     * As {@link #decode}, and reports what the bytes have but the value lacks, so that members can refuse the loss. By
      * default nothing is reported.
      */
     default T decodeReportingSkips(Bytes bytes, Skips skips) throws MalformedException {

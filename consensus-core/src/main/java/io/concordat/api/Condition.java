@@ -64,7 +64,14 @@ public record Condition(String group, String code, String message) {
      */
     public static final String CLOCKS_DIFFER = "clocks-differ";
 
-    private static final Set<String> WARNINGS = Set.of(OTHER_LOG, DATE_REFUSED, CLOCKS_DIFFER);
+    /** A warning: an {@link Index} cannot be completed, and so cannot be read. The message names the row. */
+    public static final String INDEX_FAILED = "index-failed";
+
+    /** A warning: the callback of {@link Timers} throws, and is repeated. The message names a key. */
+    public static final String TIMER_FAILED = "timer-failed";
+
+    private static final Set<String> WARNINGS =
+            Set.of(OTHER_LOG, DATE_REFUSED, CLOCKS_DIFFER, INDEX_FAILED, TIMER_FAILED);
 
     /** Whether the member is ready despite this condition. An operator should still act. */
     public boolean isWarning() {

@@ -27,7 +27,7 @@ public final class DateTimers {
     private static final long SLEEP_WITHOUT_DATE_MILLIS = 500;
     private static final int MOST_PER_BATCH = 1_000;
     private static final long NANOS_PER_MILLI = 1_000_000;
-    private static final long NO_DATE = Long.MIN_VALUE;
+    static final long NO_DATE = Long.MIN_VALUE;
 
     /** The last reading of both clocks: u64 cluster time, u64 date in milliseconds or {@link #NO_DATE}. */
     private static final Bytes READING = Bytes.utf8("r");
@@ -38,12 +38,16 @@ public final class DateTimers {
     private final KeyedState own;
 
     /** Its deadlines are milliseconds since 1970. */
-    private final StateTimers timers;
+    final TimerQueue timers;
 
     /** {@code name} must be the same in every version of the machine. A map or other timers may have the same name. */
     public DateTimers(KeyedState state, String name) {
+        this(state, name, Codec.UTF8);
+    }
+
+    DateTimers(KeyedState state, String name, Codec<?> keys) {
         this.own = PartScope.DATE_TIMERS.in(state, name);
-        this.timers = new StateTimers(name + " (dates)", own);
+        this.timers = new TimerQueue(own, name, keys);
     }
 
     /**
@@ -51,17 +55,21 @@ public final class DateTimers {
      * has passed, the timer runs in the next batch.
      */
     public void set(String key, Instant date) {
+        timers.set(Bytes.utf8(key), millis(date));
+    }
+
+    static long millis(Instant date) {
         Instant bounded = date.isBefore(EARLIEST) ? EARLIEST : date.isAfter(NEVER) ? NEVER : date;
-        timers.set(key, bounded.plusNanos(NANOS_PER_MILLI - 1).toEpochMilli());
+        return bounded.plusNanos(NANOS_PER_MILLI - 1).toEpochMilli();
     }
 
     /** Returns whether the key had a timer. */
     public boolean cancel(String key) {
-        return timers.cancel(key);
+        return timers.cancel(Bytes.utf8(key));
     }
 
     public Optional<Instant> date(String key) {
-        OptionalLong millis = timers.deadline(key);
+        OptionalLong millis = timers.deadline(Bytes.utf8(key));
         return millis.isPresent() ? Optional.of(Instant.ofEpochMilli(millis.getAsLong())) : Optional.empty();
     }
 
@@ -70,7 +78,7 @@ public final class DateTimers {
      * Long#MAX_VALUE} if there is no timer.
      */
     public long nextDeadline() {
-        long first = timers.nextDeadline();
+        long first = timers.earliest();
         if (first == Long.MAX_VALUE) {
             return Long.MAX_VALUE;
         }
@@ -105,15 +113,21 @@ public final class DateTimers {
         if (nextDeadline() > due.clusterNanos()) {
             return;
         }
+        long millis = readDate(due);
+        if (millis != NO_DATE) {
+            timers.expire(KeyRange.all().limit(MOST_PER_BATCH), () -> millis, action);
+        }
+    }
+
+    /** Stores both clocks, from which {@link #nextDeadline} follows, and returns the date. */
+    long readDate(Expiry due) {
         long millis = due.hasDate() ? due.date().toEpochMilli() : NO_DATE;
         Bytes reading = new ByteWriter(2 * Long.BYTES)
                 .u64(due.clusterNanos())
                 .u64(millis)
                 .toBytes();
         EngineCall.of(due).writeUnnoticed(() -> own.put(READING, reading));
-        if (millis != NO_DATE) {
-            timers.expire(KeyRange.all().limit(MOST_PER_BATCH), () -> millis, action);
-        }
+        return millis;
     }
 
     public long count() {

@@ -35,6 +35,11 @@ public interface KeyCodec<K> extends Codec<K> {
         public boolean acceptsTextBounds() {
             return false;
         }
+
+        @Override
+        public boolean isPrefixFree() {
+            return true;
+        }
     };
 
     /**
@@ -43,5 +48,20 @@ public interface KeyCodec<K> extends Codec<K> {
      */
     default boolean acceptsTextBounds() {
         return true;
+    }
+
+    /** Whether no encoded key begins with another one, as with keys of a fixed length. An index needs that. */
+    default boolean isPrefixFree() {
+        return false;
+    }
+
+    /**
+     * The keys whose first components equal {@code leading}.
+     *
+     * @throws IllegalArgumentException if the keys have no such components
+     */
+    default KeyRange prefix(Object... leading) {
+        throw new IllegalArgumentException(
+                "these keys have no components; use RecordKeyCodec for keys that are records");
     }
 }

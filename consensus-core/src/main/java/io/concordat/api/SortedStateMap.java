@@ -1,16 +1,17 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.Mistake;
 import io.concordat.api.internal.ReadableState;
+import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.text.internal.Logs;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +25,11 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class SortedStateMap<K, V> {
-    private static final AtomicBoolean WARNED_OF_TEXT = new AtomicBoolean();
-
     private final KeyedState state;
     private final String name;
+    private final MapRows<K, V> rows;
+    private final KeyedState parent;
+    private final MapIndexes indexes;
     private final Codec<K> keys;
     private final CheckedCodec<V> values;
 
@@ -48,6 +50,58 @@ public final class SortedStateMap<K, V> {
         if (this.state instanceof ReadableState inTest) {
             inTest.holdsMap(name, keys::decode, this.values::decodeStored);
         }
+        Schema.declare(new Schema.Part("map", name, this.state, keys, values));
+        this.rows = new MapRows<>(this.state, name, keys, this.values);
+        this.parent = state;
+        Schema schema = Schema.of(state);
+        this.indexes = schema == null ? new MapIndexes() : schema.shared(MapIndexes.class, this.state, MapIndexes::new);
+        if (state instanceof WatchedState) {
+            // This version may have dropped the last index.
+            IndexScopes unused = indexScopes();
+        }
+    }
+
+    private IndexScopes indexScopes() {
+        Schema schema = Schema.opening();
+        if (schema == null) {
+            return new IndexScopes(parent);
+        }
+        IndexScopes scopes = schema.shared(IndexScopes.class, parent, () -> new IndexScopes(parent));
+        schema.add(parent, "", scopes);
+        return scopes;
+    }
+
+    /**
+     * Adds an index, which each write to this map keeps up to date. Call it in {@link StateMachine#open}. A deployed
+     * machine adds, changes or drops an index with a new {@link StateMachine#version}.
+     *
+     * @param name must differ from those of this map's other indexes
+     * @param keyOf the key of a value, or null to leave it out. It must depend on the value alone. If it throws, so
+     *     does {@link #put}
+     */
+    public <I> Index<I, V> index(String name, KeyCodec<I> keys, Function<V, @Nullable I> keyOf) {
+        return add(new StoredIndex.Definition<>(name, keys, keyOf, false));
+    }
+
+    /** As {@link #index}, but {@link #put} throws {@link DuplicateKeyException} for a second row with the same key. */
+    public <I> Index<I, V> uniqueIndex(String name, KeyCodec<I> keys, Function<V, @Nullable I> keyOf) {
+        return add(new StoredIndex.Definition<>(name, keys, keyOf, true));
+    }
+
+    private <I> Index<I, V> add(StoredIndex.Definition<I, V> definition) {
+        Schema.requireOpening(parent, "the index '" + definition.name() + "'");
+        Schema schema = Schema.opening();
+        StoredIndex<I, V> index = new StoredIndex<>(rows, definition, indexScopes(), schema);
+        indexes.add(index);
+        if (schema != null) {
+            schema.add(state, definition.name(), new IndexSteps(index));
+        }
+        return new Index<>(index);
+    }
+
+    /** All values in the order of their keys, for typed ranges and pages. */
+    public Rows<K, V> rows() {
+        return new Rows<>(rows, KeyRange.all());
     }
 
     /** The bytes of {@code key}, as a bound of a {@link KeyRange} over this map. */
@@ -56,8 +110,9 @@ public final class SortedStateMap<K, V> {
     }
 
     public @Nullable V get(K key) {
-        Bytes value = state.get(key(key));
-        return value == null ? null : decodeValue(key, value);
+        Bytes row = key(key);
+        Bytes value = state.get(row);
+        return value == null ? null : rows.decode(row, value);
     }
 
     public V getOrDefault(K key, V other) {
@@ -66,12 +121,17 @@ public final class SortedStateMap<K, V> {
     }
 
     public void put(K key, V value) {
-        state.put(key(key), values.encode(value));
+        Bytes row = key(key);
+        Bytes stored = values.encode(value);
+        indexes.change(state, row, stored);
+        state.put(row, stored);
     }
 
     /** Returns whether the key existed. */
     public boolean remove(K key) {
-        return state.remove(key(key));
+        Bytes row = key(key);
+        indexes.change(state, row, null);
+        return state.remove(row);
     }
 
     /** Visits the keys of the range. The visitor may write to the map; the visit does not see that. */
@@ -79,7 +139,7 @@ public final class SortedStateMap<K, V> {
         checkBounds(range);
         state.scan(range, (bytes, value) -> {
             K key = decodeKey(bytes);
-            visitor.accept(key, decodeValue(key, value));
+            visitor.accept(key, rows.decode(bytes, value));
             return true;
         });
     }
@@ -107,11 +167,7 @@ public final class SortedStateMap<K, V> {
         if (range.isBoundedByText() && keys instanceof KeyCodec<K> typed && !typed.acceptsTextBounds()) {
             String mistake = "A range with a text as its bound selects the wrong entries of the map '" + name
                     + "', whose keys are encoded. Use map.key(...) as the bound, or prefix(...) of the key codec.";
-            if (state instanceof WatchedState watched) {
-                watched.misused(mistake);
-            } else if (!WARNED_OF_TEXT.getAndSet(true)) {
-                Logs.of(SortedStateMap.class).warn(mistake);
-            }
+            WatchedState.report(state, new Mistake(mistake, true));
         }
     }
 
@@ -122,17 +178,6 @@ public final class SortedStateMap<K, V> {
             throw new IllegalStateException(
                     "the state holds the key " + bytes.toHex() + ", which its codec cannot read: " + e.getMessage()
                             + "; a map cannot change the type of its keys, so use a map with another name",
-                    e);
-        }
-    }
-
-    private @Nullable V decodeValue(K key, Bytes value) {
-        try {
-            return values.decodeStored(value);
-        } catch (MalformedException e) {
-            throw new IllegalStateException(
-                    "the state holds a value that its codec cannot read: " + e.getMessage() + "; key '" + key + "', "
-                            + values,
                     e);
         }
     }

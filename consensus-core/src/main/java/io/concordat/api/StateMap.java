@@ -3,6 +3,7 @@ package io.concordat.api;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,21 @@ public final class StateMap<V> {
      */
     public static <K, V> SortedStateMap<K, V> sorted(KeyedState state, String name, KeyCodec<K> keys, Codec<V> values) {
         return new SortedStateMap<>(state, name, keys, values);
+    }
+
+    /** As {@link SortedStateMap#index}. */
+    public <I> Index<I, V> index(String name, KeyCodec<I> keys, Function<V, @Nullable I> keyOf) {
+        return map.index(name, keys, keyOf);
+    }
+
+    /** As {@link SortedStateMap#uniqueIndex}. */
+    public <I> Index<I, V> uniqueIndex(String name, KeyCodec<I> keys, Function<V, @Nullable I> keyOf) {
+        return map.uniqueIndex(name, keys, keyOf);
+    }
+
+    /** As {@link SortedStateMap#rows}. */
+    public Rows<String, V> rows() {
+        return map.rows();
     }
 
     public @Nullable V get(String key) {

@@ -3,6 +3,7 @@ package io.concordat.cli.inspect;
 import io.concordat.api.Codec;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
+import io.concordat.api.internal.Mistake;
 import io.concordat.api.internal.ScopedView.ScopedState;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.bytes.Bytes;
@@ -39,7 +40,7 @@ final class CodecProbe extends ScopedState implements WatchedState {
 
     /** The members report such mistakes. */
     @Override
-    public void misused(String mistake) {}
+    public void misused(Mistake mistake) {}
 
     @Override
     public KeyedState ownedBy(StateMachine service) {

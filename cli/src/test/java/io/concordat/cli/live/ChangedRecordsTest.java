@@ -119,7 +119,7 @@ class ChangedRecordsTest {
         assertThat(Files.readString(directory.resolve("resources/formats")))
                 .contains("version 2 | map 'm' | Account.bonus")
                 .doesNotContain("balance");
-        assertThat(warnings()).doesNotContain("asOf", "A stored");
+        assertThat(warnings()).doesNotContain("asOf", "holds the component");
     }
 
     @Test
@@ -130,16 +130,15 @@ class ChangedRecordsTest {
     }
 
     @Test
-    void aVersionThatLosesAStoredComponentFailsTheTestAndIsLoggedUnlessItSaysSo() throws IOException {
+    void aVersionThatLosesAStoredComponentIsRefusedUnlessItSaysSo() throws IOException {
         for (Class<?> declared : List.of(Aliased.Account.class, Removed.Account.class)) {
             testRelease(List.of(FIRST, machine(declared, "2")));
             Files.delete(directory.resolve("resources/formats"));
         }
-        assertThat(warnings()).doesNotContain("A stored");
+        assertThat(warnings()).doesNotContain("holds the component");
 
         assertThatThrownBy(() -> testRelease(List.of(FIRST, machine(Renamed.Account.class, "2"))))
-                .hasMessageContainingAll("Account.cents", "does not read");
-        assertThat(warnings()).contains("A stored " + Renamed.Account.class.getName() + " has the component 'cents'");
+                .hasMessageContainingAll("Account.cents", "does not read", "converts(\"m\")");
     }
 
     @Test
@@ -156,15 +155,16 @@ class ChangedRecordsTest {
         try (TestCluster cluster = TestCluster.raft(2).host("g", FIRST).start()) {
             cluster.deploy(2, "g", List.of(machine(Extended.Account.class, "1")));
             var group = cluster.group("g", new Codec.Pair<>(RecordCodec.of(Extended.Account.class), Codec.UTF8));
-            group.submit(new Extended.Account(10, 7)).get();
+            assertThatThrownBy(group.submit(new Extended.Account(10, 7))::get).hasMessageContaining("MALFORMED");
+            group.submit(new Extended.Account(10, 0)).get();
 
-            CompletableFuture<Extended.Account> heard = new CompletableFuture<>();
-            try (var unused = group.listen(
-                    0, batch -> heard.complete(batch.changes().get(0).command()))) {
-                assertThat(heard.get(30, TimeUnit.SECONDS)).isEqualTo(new Extended.Account(10, 0));
+            CompletableFuture<Bytes> heard = new CompletableFuture<>();
+            try (var unused = cluster.group("g").listen(0, batch -> batch.changes().stream()
+                    .filter(change -> change.reply().length() > 1)
+                    .forEach(change -> heard.complete(change.command())))) {
+                assertThat(heard.get(30, TimeUnit.SECONDS))
+                        .isEqualTo(RecordCodec.of(First.Account.class).encode(new First.Account(10)));
             }
-            assertThat(warnings())
-                    .contains("First$Account has the component 'bonus'", "Extended$Account has the component 'bonus'");
         }
     }
 

@@ -59,6 +59,11 @@ public interface EngineCall {
     /** How many bytes the command has added so far, if a limit of the state forbids that; otherwise 0. */
     long excessGrowth();
 
+    /** Whether the group's state has reached its limit. */
+    default boolean isFull() {
+        return false;
+    }
+
     /** Keeps the command or timer from listeners, unless it also calls {@link #show}. */
     void hide();
 

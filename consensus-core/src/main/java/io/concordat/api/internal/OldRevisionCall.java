@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a codec that the current thread works for a log in which a library has decided about irregular bytes. It
+ * Tells a codec that the current thread works for a log in which more bytes were accepted than now. It
  * travels with the thread, because the user's code calls codecs wherever it likes, and knows nothing of revisions.
  *
  * @param irregular is told what is irregular about bytes that another version of the library may have read otherwise
@@ -15,6 +15,17 @@ public record OldRevisionCall(int revision, Consumer<String> irregular) {
     public static final int LAST_REVISION = Revisions.REGULAR_RECORDS - 1;
 
     private static final ThreadLocal<@Nullable OldRevisionCall> CURRENT = new ThreadLocal<>();
+
+    /** Whether the current thread works for a log of an engine revision before {@code first}. */
+    public static boolean isBefore(int first) {
+        OldRevisionCall old = CURRENT.get();
+        return old != null && old.revision < first;
+    }
+
+    /** Whether a library has decided about irregular bytes in this log. */
+    public boolean readsIrregular() {
+        return revision <= LAST_REVISION;
+    }
 
     /** Work that may throw. */
     public interface Work<T, E extends Exception> {

@@ -6,45 +6,31 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The outboxes that one machine has made in {@code open}. Its member reads them for the relay and for the metrics.
- * They register through the calling thread, because a program may wrap the state that it passes to an outbox.
  */
 public final class OpenOutboxes {
-    private static final ThreadLocal<@Nullable OpenOutboxes> OPENING = new ThreadLocal<>();
-
     /** Outboxes in different scopes may have the same name. A later version may make the same outbox again. */
     private final SortedMap<String, Map<StatePlace, OutboxView>> byName = new TreeMap<>();
 
     private final SortedMap<String, Map<StatePlace, PartyQueues>> ofParties = new TreeMap<>();
 
-    public static OpenOutboxes madeBy(Runnable open) {
-        OpenOutboxes outer = OPENING.get();
-        OpenOutboxes made = new OpenOutboxes();
-        OPENING.set(made);
-        try {
-            open.run();
-            return made;
-        } finally {
-            OPENING.set(outer);
-        }
-    }
-
     public static void register(KeyedState state, String name, OutboxView outbox) {
-        OpenOutboxes opening = OPENING.get();
+        Schema opening = Schema.opening();
         if (opening != null) {
-            opening.byName
+            opening.outboxes
+                    .byName
                     .computeIfAbsent(name, same -> new LinkedHashMap<>())
                     .putIfAbsent(StatePlace.of(state), outbox);
         }
     }
 
     public static void register(KeyedState state, String name, PartyQueues outboxes) {
-        OpenOutboxes opening = OPENING.get();
+        Schema opening = Schema.opening();
         if (opening != null) {
-            opening.ofParties
+            opening.outboxes
+                    .ofParties
                     .computeIfAbsent(name, same -> new LinkedHashMap<>())
                     .putIfAbsent(StatePlace.of(state), outboxes);
         }

@@ -3,21 +3,27 @@ package io.concordat.api.internal;
 import io.concordat.api.Codec;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
+import org.jspecify.annotations.Nullable;
 
 /** Keyed state whose host checks the codecs of its typed maps against the version of their machine. */
 public interface WatchedState {
-    enum TimerUse {
-        SET,
-        ASKED
-    }
-
     void mapOpened(String name, Codec<?> keys, Codec<?> values);
 
-    /** A map is about to give a wrong result. Throws where the running call may fail, and otherwise warns. */
-    void misused(String mistake);
+    /** A part is about to give a wrong result. Throws where the running call may fail, and otherwise warns. */
+    void misused(Mistake mistake);
 
-    /** One of the timers {@code name} was set, or they were asked for their next deadline. */
-    default void timersUsed(String name, TimerUse use) {}
+    static void report(KeyedState state, Mistake mistake) {
+        if (state instanceof WatchedState watched) {
+            watched.misused(mistake);
+        } else {
+            mistake.logOnce();
+        }
+    }
+
+    /** That of the running machine to which this state belongs; null on a reader's or a tool's state. */
+    default @Nullable Schema schema() {
+        return null;
+    }
 
     /** This state for a mounted service, which has a version of its own. */
     KeyedState ownedBy(StateMachine service);

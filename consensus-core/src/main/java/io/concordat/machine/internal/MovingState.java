@@ -6,12 +6,13 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.View;
 import io.concordat.api.View.Visitor;
+import io.concordat.api.internal.Mistake;
 import io.concordat.api.internal.PlacedState;
 import io.concordat.api.internal.ReadableState;
 import io.concordat.api.internal.ReadableState.Decoder;
+import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.StatePlace;
 import io.concordat.api.internal.WatchedState;
-import io.concordat.api.internal.WatchedState.TimerUse;
 import io.concordat.bytes.Bytes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -138,22 +139,20 @@ final class MovingState implements KeyedState, PlacedState, WatchedState, Readab
     }
 
     @Override
-    public void timersUsed(String name, TimerUse use) {
-        if (heap instanceof WatchedState watched) {
-            watched.timersUsed(name, use);
-        }
-    }
-
-    @Override
     public void named(String kind, String name) {
         WatchedState.withName(heap, kind, name);
     }
 
     @Override
-    public void misused(String mistake) {
+    public void misused(Mistake mistake) {
         if (heap instanceof WatchedState watched) {
             watched.misused(mistake);
         }
+    }
+
+    @Override
+    public @Nullable Schema schema() {
+        return heap instanceof WatchedState watched ? watched.schema() : null;
     }
 
     @Override

@@ -98,6 +98,9 @@ import org.slf4j.Logger;
  */
 public final class TestCluster implements AutoCloseable {
     private static final Logger LOG = Logs.of(TestCluster.class);
+    /** Enough for two million timers. Timers that keep setting themselves would never end. */
+    private static final int MOST_TIMER_ROUNDS = 1_000;
+
     private static final Duration ELECTION = Duration.ofSeconds(20);
     private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
@@ -476,8 +479,8 @@ public final class TestCluster implements AutoCloseable {
 
     /**
      * Moves the cluster time and the date of all groups forward at once, so that the test of a timeout need not wait
-     * for it. Returns when each group has run the timers that became due, or the first 1,000 of a {@link DateTimers}.
-     * They all see the new time, as after a long pause.
+     * for it. Returns when each group has run the timers that became due, and has filled its indexes.
+     * The timers all see the new time, as after a long pause.
      *
      * <p>Sessions stay open, as if their clients had renewed them meanwhile. Election timers and the timeouts of calls
      * keep their real time.
@@ -495,10 +498,20 @@ public final class TestCluster implements AutoCloseable {
             skip(groups, time, dateAhead.plus(time));
         }
         // Timers run at the start of a batch. Opening a session is a batch that needs no command of the machine.
-        groups.stream()
-                .map(group -> clients.group(group).client().openSession(ELECTION, ELECTION))
-                .toList()
-                .forEach(session -> await(await(session).close(ELECTION)));
+        List<String> waiting = groups;
+        for (int round = 0; round < MOST_TIMER_ROUNDS && !waiting.isEmpty(); round++) {
+            waiting.stream()
+                    .map(group -> clients.group(group).client().openSession(ELECTION, ELECTION))
+                    .toList()
+                    .forEach(session -> await(await(session).close(ELECTION)));
+            waiting = withDueTimers(waiting);
+        }
+    }
+
+    private synchronized List<String> withDueTimers(List<String> groups) {
+        return groups.stream()
+                .filter(group -> diagnosis(group).time.hasDueTimers())
+                .toList();
     }
 
     /** The {@linkplain io.concordat.api.Command#date() date} that a command would get now. At first it is today's. */

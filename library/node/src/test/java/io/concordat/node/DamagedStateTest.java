@@ -16,6 +16,7 @@ import io.concordat.change.Right;
 import io.concordat.node.internal.member.HostedNode;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Changes of a cluster in which a machine changes stored arrays, and the manual's ways out. */
+/** Changes of a cluster in which a machine changes stored arrays before revision 10, and the ways out. */
 @Tag("slow")
 class DamagedStateTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -79,6 +80,10 @@ class DamagedStateTest {
                         Map.of("groups", "hall", "pbft.checkpoint-interval", "16"),
                         false)
                 .write();
+        for (int member = 0; member <= members; member++) {
+            Path file = home.resolve(member == 0 ? "" : "node-" + member).resolve("cluster.toml");
+            Files.writeString(file, Files.readString(file).replaceAll("(?m)^revision = .*", "revision = 9"));
+        }
         start(members);
         sell();
         sell();

@@ -24,7 +24,9 @@ final class BigNumberKeys extends KeyDeserializer {
 
     @Override
     public Object deserializeKey(String key, DeserializationContext context) throws IOException {
-        int most = context.getAttribute(OldRevisionCall.class) == null ? MAX_CHARS : MAX_CHARS_IN_OLD_LOG;
+        int most = context.getAttribute(OldRevisionCall.class) instanceof OldRevisionCall old && old.readsIrregular()
+                ? MAX_CHARS_IN_OLD_LOG
+                : MAX_CHARS;
         if (key.length() > most || !FORM.matcher(key).matches()) {
             throw new IrregularInput("a big number as a key is too long, or has an unusual form");
         }

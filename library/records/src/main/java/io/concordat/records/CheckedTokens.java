@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
+import io.concordat.api.internal.OldRevisionCall;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,11 @@ final class CheckedTokens extends DelegatingDeserializer {
 
     interface Rule {
         void check(JsonParser atToken) throws IOException;
+
+        /** The first engine revision with this rule, unless that is the first with any. */
+        default int since() {
+            return 0;
+        }
     }
 
     CheckedTokens(JsonDeserializer<?> standard, Rule rule) {
@@ -53,7 +59,7 @@ final class CheckedTokens extends DelegatingDeserializer {
 
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-        rule.check(parser);
+        check(parser, context);
         Class<?> type = handledType();
         return _delegatee.deserialize(type != null && type.isArray() ? checking(parser) : parser, context);
     }
@@ -61,8 +67,15 @@ final class CheckedTokens extends DelegatingDeserializer {
     @Override
     public Object deserializeWithType(JsonParser parser, DeserializationContext context, TypeDeserializer cases)
             throws IOException {
-        rule.check(parser);
+        check(parser, context);
         return _delegatee.deserializeWithType(parser, context, cases);
+    }
+
+    private void check(JsonParser parser, DeserializationContext context) throws IOException {
+        if (!(context.getAttribute(OldRevisionCall.class) instanceof OldRevisionCall old
+                && old.revision() < rule.since())) {
+            rule.check(parser);
+        }
     }
 
     private JsonParser checking(JsonParser parser) {

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.PrimitiveArrayDeserializers;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.records.internal.cbor.IrregularInput;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -54,7 +55,9 @@ final class Conversions extends BeanDeserializerModifier {
     public JsonDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> standard) {
         Class<?> type = bean.getBeanClass();
-        if (isNumber(type)) {
+        if (type == BigInteger.class || type == BigDecimal.class) {
+            return new CheckedTokens(new CheckedTokens(standard, Conversions::toNumber), new NoFloat());
+        } else if (isNumber(type)) {
             return new CheckedTokens(standard, Conversions::toNumber);
         } else if (type == String.class) {
             return new CheckedTokens(standard, Conversions::toText);
@@ -108,6 +111,22 @@ final class Conversions extends BeanDeserializerModifier {
     private static void toNumber(JsonParser item) throws IOException {
         if (item.hasToken(JsonToken.VALUE_STRING)) {
             checkNumber(item.getText());
+        }
+    }
+
+    /** Jackson converts a float through its digits, which Java 19 has changed for numbers such as 2e23. */
+    private static final class NoFloat implements CheckedTokens.Rule {
+        @Override
+        public void check(JsonParser item) throws IOException {
+            require(
+                    !item.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+                            || item.getNumberType() == JsonParser.NumberType.BIG_DECIMAL,
+                    "a big number is given as a float; send an integer, a decimal fraction or text");
+        }
+
+        @Override
+        public int since() {
+            return Revisions.WHOLE_REQUESTS;
         }
     }
 

@@ -74,6 +74,7 @@ public final class RecordKeyCodec<K> implements KeyCodec<K> {
      *
      * @throws IllegalArgumentException if the keys are not records, or a value has another type than its component
      */
+    @Override
     public KeyRange prefix(Object... leading) {
         if (!(layout instanceof RecordLayout record)) {
             throw new IllegalArgumentException("only records have components, but these keys are " + type.getName());
@@ -81,6 +82,11 @@ public final class RecordKeyCodec<K> implements KeyCodec<K> {
         ByteWriter out = new ByteWriter(USUAL_BYTES);
         record.writeLeading(leading, out);
         return KeyRange.prefix(out.toBytes());
+    }
+
+    @Override
+    public boolean isPrefixFree() {
+        return true;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.concordat.api.Command;
 import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
+import io.concordat.api.Timers;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.records.internal.version.MachineVersion;
 import java.lang.invoke.MethodType;
@@ -74,7 +75,7 @@ public abstract class RecordMachine<Q> extends TypedStateMachine<Q, Object> {
     /** Throws {@link IllegalStateException} if a request of this version gets no handler. */
     @Override
     public final void open(KeyedState state) {
-        Handlers on = new Handlers(cases);
+        Handlers on = new Handlers(cases, state);
         open(state, on);
         on.closed = true;
         List<RequestType> missing = RequestType.casesOf(requests, new MachineVersion(version())).stream()
@@ -126,9 +127,11 @@ public abstract class RecordMachine<Q> extends TypedStateMachine<Q, Object> {
     public static final class Handlers {
         private final Map<Class<?>, BiFunction<Object, Object, Object>> byRequest = new HashMap<>();
         private final List<RequestType> cases;
+        private final KeyedState state;
         private boolean closed;
 
-        private Handlers(List<RequestType> cases) {
+        private Handlers(List<RequestType> cases, KeyedState state) {
+            this.state = state;
             this.cases = cases;
         }
 
@@ -150,6 +153,11 @@ public abstract class RecordMachine<Q> extends TypedStateMachine<Q, Object> {
         /** The handler must change nothing. */
         public <C extends Query.Returning<R>, R> void query(Class<C> type, BiFunction<C, Query, R> handler) {
             add(type, handler);
+        }
+
+        /** A set of {@link Timers} in the machine's state. The engine calls {@code callback} with each due key. */
+        public <K> Timers<K> timers(String name, Codec<K> keys, BiConsumer<K, Expiry> callback) {
+            return new Timers<>(state, name, keys, callback);
         }
 
         @SuppressWarnings("unchecked") // Each handler is stored under the class of its request.

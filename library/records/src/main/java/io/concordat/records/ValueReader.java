@@ -40,7 +40,7 @@ final class ValueReader<T> {
                     skips == null ? reader : reader.withAttribute(Codec.Skips.class, skips),
                     factory -> parser(factory, bytes));
         } catch (IOException | RuntimeException refusal) {
-            if (old == null) {
+            if (old == null || !old.readsIrregular()) {
                 throw refusal;
             }
             for (Throwable cause = refusal; cause != null; cause = cause.getCause()) {

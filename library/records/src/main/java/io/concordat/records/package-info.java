@@ -12,7 +12,7 @@
  *   <li>Text must be valid UTF-8, and a key is text or a {@code long}. An item has at most one tag. String references
  *       are refused.
  *   <li>Write each value in its own type. Conversions on which Jackson's versions differ are refused, such as {@code
- *       "+1"} to a number, or {@code 0.5} to a string.
+ *       "+1"} to a number, or {@code 0.5} to a string. So is a float for a big number.
  * </ul>
  *
  * <p>A command that breaks these rules gets {@code MALFORMED}. To see the reason, pass its bytes to the codec's {@code

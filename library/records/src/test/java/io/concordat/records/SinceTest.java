@@ -14,6 +14,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.TypedStateMachine;
+import io.concordat.api.internal.OldRevisionCall;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import java.util.List;
@@ -99,16 +100,23 @@ class SinceTest {
             new Several(List.of(new Cancel("a")), Map.of()),
             new Several(List.of(), Map.of(Kind.FAX, 1)));
 
+    /** From revision 10 on, neither serves a request with a later value. */
     @Test
     void versionOneAnswersExactlyAsTheOldProgram() {
+        assertThat(servedByBoth()).isEqualTo(1);
+        assertThat(new OldRevisionCall(9, what -> {}).run(this::servedByBoth)).isEqualTo(3);
+    }
+
+    private Long servedByBoth() {
         StateMachine old = new Echo<>(RecordCodec.of(OldProgram.Request.class), "1");
         StateMachine shared = new Echo<>(CODEC, "1");
         for (Request request : OF_VERSION_2) {
             assertThat(ask(shared, request)).as("%s", request).isEqualTo(ask(old, request));
         }
         assertThat(ask(shared, CHAINED)).isEqualTo(ask(old, CHAINED));
-        assertThat(OF_VERSION_2.stream().filter(request -> ask(shared, request).length() > 1))
-                .hasSize(3);
+        return OF_VERSION_2.stream()
+                .filter(request -> ask(shared, request).length() > 1)
+                .count();
     }
 
     @Test

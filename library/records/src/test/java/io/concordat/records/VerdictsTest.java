@@ -43,11 +43,20 @@ class VerdictsTest {
     private static <T> String summary(Class<T> type, Object value) {
         RecordCodec<T> codec = RecordCodec.of(type);
         List<String> verdicts = ChangedBytes.of(codec.encode(type.cast(value))).stream()
-                .map(bytes -> verdict(codec, bytes))
+                .map(bytes -> verdictOfRevisionNine(codec, bytes))
                 .toList();
         return type.getSimpleName() + ": "
                 + verdicts.stream().filter("refused"::equals).count() + " of " + verdicts.size() + " refused, "
                 + Hash.of(Bytes.utf8(verdicts.toString())).bytes().slice(0, 8).toHex() + "\n";
+    }
+
+    /** Revision 10 differs from it only in refusing a float for a big number. */
+    private static <T> String verdictOfRevisionNine(RecordCodec<T> codec, Bytes bytes) {
+        String verdict = new OldRevisionCall(9, what -> {}).run(() -> verdict(codec, bytes));
+        if (!verdict.equals(verdict(codec, bytes))) {
+            assertThatThrownBy(() -> codec.decode(bytes)).hasMessageContaining("a big number is given as a float");
+        }
+        return verdict;
     }
 
     private static <T> String verdict(RecordCodec<T> codec, Bytes bytes) {

@@ -8,6 +8,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.api.internal.DecodeFailures;
+import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.api.internal.WrappedCall;
 import io.concordat.bytes.ByteReader;
@@ -118,7 +119,13 @@ public final class Services implements StateMachine {
             // The name of a service is never data, so it counts as a constant.
             KeyedState own = WatchedState.withName(
                     state.scoped(prefix), "service", name(prefix).intern());
-            machine.open(WatchedState.of(machine, own));
+            Schema.Wrapper asMounted = (callback, now, work) -> {
+                reached.clear();
+                reach(machine);
+                work.accept(new MountedCommand(now, prefix, Bytes.EMPTY));
+            };
+            Schema.hosts(machine);
+            Schema.wrapping(asMounted, () -> machine.open(WatchedState.of(machine, own)));
         });
     }
 

@@ -9,6 +9,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.CrowdedCluster.Member;
@@ -34,6 +35,11 @@ class ChangedArrayTest {
             @Override
             public StateMachine machine(int node, int group, StateMachine usual) {
                 return new Hall();
+            }
+
+            @Override
+            public int revision() {
+                return Revisions.COPIED_ARRAYS - 1;
             }
         });
     }
@@ -94,8 +100,7 @@ class ChangedArrayTest {
     }
 
     @Test
-    void aSimulationNamesTheMistake() {
-
+    void inTheNewestRevisionTheMistakeIsHarmless() {
         SimulationResult result = Simulation.of(new RaftFactory())
                 .faults("none")
                 .clients(1)
@@ -105,7 +110,7 @@ class ChangedArrayTest {
                         Hall::new, CODEC, random -> "sell", random -> "look", () -> (command, reply) -> {}))
                 .run(1);
 
-        assertThat(result.violations()).anyMatch(each -> each.message().contains("Bytes.wrap"));
+        assertThat(result.violations()).isEmpty();
     }
 
     /** Each command sells a seat. Until it is corrected, it changes the array that it has stored. */

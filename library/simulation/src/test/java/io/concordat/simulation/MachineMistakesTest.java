@@ -194,6 +194,7 @@ class MachineMistakesTest {
     private static final class Reminders extends TypedStateMachine<String, String> {
         private final String version;
         private KeyedState state;
+        private StateTimers lapses;
 
         Reminders(String version) {
             super(CODEC);
@@ -208,12 +209,13 @@ class MachineMistakesTest {
         @Override
         public void open(KeyedState opened) {
             state = opened;
+            lapses = new StateTimers(state, "lapses");
         }
 
         @Override
         protected String execute(String command, Command context) {
             new StateTimers(state, "mails").set(command, Long.MAX_VALUE);
-            new StateTimers(state, "lapses").set(command, Long.MAX_VALUE);
+            lapses.set(command, Long.MAX_VALUE);
             return "";
         }
 
@@ -231,14 +233,21 @@ class MachineMistakesTest {
 
     @Test
     @ResourceLock(Resources.SYSTEM_ERR)
-    void timersThatNothingAsksForAreNamedOnce() {
+    void aVersionWithTimersThatNothingAsksFailsTheSimulation() {
         Simulation right = simulation(() -> new Reminders("1"), (command, reply) -> {})
                 .time(Duration.ofSeconds(5))
                 .seeds(1, 1);
         assertThat(warningsOf(right.faults("all").failIfQueryThrows(true))).isEmpty();
-        assertThat(warningsOf(right.upgradeTo(Simulation.onDisk(() -> new Reminders("2")))))
-                .hasLineCount(1)
-                .contains("The timers 'lapses' are set", "nextDeadline()");
+        assertThat(right.faults("none")
+                        .upgradeTo(Simulation.onDisk(() -> new Reminders("2")))
+                        .run(1)
+                        .violations())
+                .anyMatch(each -> each.message().contains("does not ask the timers 'lapses'"));
+        assertThat(simulation(() -> new Reminders("2"), (command, reply) -> {})
+                        .faults("none")
+                        .run(1)
+                        .violations())
+                .anyMatch(each -> each.message().contains("does not ask the timers 'lapses'"));
     }
 
     @Test

@@ -77,6 +77,12 @@ public final class Revisions {
     public static final int CLUSTER_CLOCK = 10;
     /** A request fails where the machine is about to get a wrong result from its state, as with a text bound. */
     public static final int REFUSED_MISUSE = 10;
+    /** A request is malformed if the machine would skip a value of it, or if it has a float for a big number. */
+    public static final int WHOLE_REQUESTS = 10;
+    /** The state copies the arrays that a machine puts into it. */
+    public static final int COPIED_ARRAYS = 10;
+    /** An idle group with a timer records its time at least once a minute. */
+    public static final int TIME_EACH_MINUTE = 10;
     /** The only voter raises its floor after a start from a copy, even if it has learners. */
     public static final int COPIES_BESIDE_LEARNERS = 10;
 

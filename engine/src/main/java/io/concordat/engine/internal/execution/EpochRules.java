@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.api.internal.Mistake;
 import io.concordat.batch.Batch;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
@@ -21,10 +22,10 @@ public interface EpochRules {
 
     /**
      * When an idle group records the time on its way from {@code now} to {@code timer}: after an eighth of the way, but
-     * not within five seconds. Under PBFT a primary that ignores a due batch is replaced, so all members must agree.
+     * within 5 to 60 seconds. Under PBFT a primary that ignores a due batch is replaced, so all members must agree.
      */
     default long timeRecordedAt(long now, long timer) {
-        return now + Math.max(5_000_000_000L, (timer - now) / 8);
+        return now + Math.max(5_000_000_000L, Math.min(60_000_000_000L, (timer - now) / 8));
     }
 
     default FingerprintRule fingerprints() {
@@ -59,6 +60,9 @@ public interface EpochRules {
     /** Whether a thread that a command seems to wait for gets that command's writes when it freezes a keyed store. */
     boolean helpersFreezeUnfinishedWrites();
 
-    /** Whether a map that is about to give a wrong result fails the call, instead of warning. */
-    boolean refusesMisuse();
+    /** Whether a part that is about to give a wrong result fails the call, instead of warning. */
+    boolean refuses(Mistake mistake);
+
+    /** Whether a later change of an array that a machine has stored leaves the state alone. */
+    boolean copiesArrays();
 }

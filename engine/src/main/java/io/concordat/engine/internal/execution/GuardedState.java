@@ -5,7 +5,9 @@ import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.View;
+import io.concordat.api.internal.Mistake;
 import io.concordat.api.internal.PlacedState;
+import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.StatePlace;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.bytes.Bytes;
@@ -19,16 +21,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param takesWrite asked before each write: false to skip it. It throws to refuse the write
  */
-record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls calls, StateMachine owner, MapNames maps)
+record GuardedState(
+        KeyedState state,
+        BooleanSupplier takesWrite,
+        MachineCalls calls,
+        StateMachine owner,
+        MapNames maps,
+        Schema schema)
         implements KeyedState, PlacedState, WatchedState {
     @Override
     public void mapOpened(String name, Codec<?> keys, Codec<?> values) {
         MapFormat.of(owner, name, values).flatMap(MapFormat::mistake).ifPresent(calls::warn);
-    }
-
-    @Override
-    public void timersUsed(String name, TimerUse use) {
-        calls.ignoredTimers.used(name, use);
     }
 
     @Override
@@ -40,13 +43,13 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
     }
 
     @Override
-    public void misused(String mistake) {
+    public void misused(Mistake mistake) {
         calls.refuseOrWarn(mistake);
     }
 
     @Override
     public KeyedState ownedBy(StateMachine service) {
-        return new GuardedState(state, takesWrite, calls, service, maps);
+        return new GuardedState(state, takesWrite, calls, service, maps, schema);
     }
 
     @Override
@@ -92,7 +95,9 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
     public void put(Bytes key, Bytes value) {
         calls.usesState();
         if (takesWrite.getAsBoolean()) {
-            state.put(key, value);
+            // The state packs a small entry into an array of its own.
+            boolean small = MerkleState.packs(key, value);
+            state.put(small ? key : calls.kept(key), small ? value : calls.kept(value));
         }
     }
 
@@ -113,7 +118,7 @@ record GuardedState(KeyedState state, BooleanSupplier takesWrite, MachineCalls c
 
     @Override
     public KeyedState scoped(Bytes prefix) {
-        return new GuardedState(state.scoped(prefix), takesWrite, calls, owner, maps);
+        return new GuardedState(state.scoped(prefix), takesWrite, calls, owner, maps, schema);
     }
 
     @Override

@@ -1,9 +1,14 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.internal.OpenOutboxes;
+import io.concordat.api.internal.Schema;
+import io.concordat.api.internal.StatePlace;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.execution.schema.MachineSchema;
+import io.concordat.engine.internal.execution.schema.StoredPart;
 import io.concordat.engine.internal.execution.usage.MapNames;
 import io.concordat.engine.internal.execution.usage.MapSizes;
 import io.concordat.engine.internal.state.FrozenState;
@@ -11,8 +16,11 @@ import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.state.TreeState;
 import io.concordat.engine.internal.state.store.StoreState;
 import io.concordat.engine.internal.state.store.StoreUse;
+import io.concordat.machine.internal.MachineWrapper;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +37,8 @@ final class MachineOpener {
     private final MerkleState state;
     private final @Nullable StoreState store;
     private StoreUse storeUse = new StoreUse();
-    private OpenOutboxes outboxes = new OpenOutboxes();
+    private Schema schema = new Schema();
+    private List<Schema.Driven> duties = List.of();
     private MapNames maps = new MapNames();
     private long writes;
     private boolean skipping;
@@ -99,15 +108,18 @@ final class MachineOpener {
 
     private void call(StateMachine machine, FrozenState before) {
         MapNames made = new MapNames();
+        Schema parts = new Schema();
         try {
             calls.writing("open", () -> {
-                KeyedState keyed = new GuardedState(state.scoped(SCOPE), this::takesWrite, calls, machine, made);
-                Runnable open = () -> outboxes = OpenOutboxes.madeBy(() -> machine.open(keyed));
+                KeyedState keyed = new GuardedState(state.scoped(SCOPE), this::takesWrite, calls, machine, made, parts);
+                parts.heapPrefix = SCOPE;
+                parts.machines.add(MachineWrapper.innermost(machine));
+                Runnable open = () -> parts.fill(() -> machine.open(keyed), machine::version);
                 if (store == null) {
                     open.run();
                 } else {
-                    storeUse =
-                            store.opening(stored -> new GuardedState(stored, () -> true, calls, machine, made), open);
+                    storeUse = store.opening(
+                            stored -> new GuardedState(stored, () -> true, calls, machine, made, parts), open);
                 }
                 return true;
             });
@@ -115,6 +127,8 @@ final class MachineOpener {
                 made.keepOnlyConstants();
             }
             maps = made;
+            schema = parts;
+            duties = parts.duties();
         } catch (MachineFailure e) {
             state.revertTo(before);
             throw e;
@@ -152,16 +166,67 @@ final class MachineOpener {
         }
     }
 
-    /** For the trial of a version, while {@code onDisk} is still a choice. */
-    void warnBeforeFirstStore() {
-        if (!isOnDisk() && StoreRecord.read(state) == null) {
-            LeftEntries.warnBeforeUpgrade(calls, state.scoped(SCOPE), storeUse.scopes());
+    /** That of {@code machine}, which was opened last. Throws {@link MachineFailure}. */
+    MachineSchema schema(StateMachine machine) {
+        return calls.reading("open", () -> {
+            if (schema.wirings.stream().anyMatch(timers -> !timers.asked)) {
+                ask(machine);
+            }
+            return new MachineSchema(schema, this::describe);
+        });
+    }
+
+    private void ask(StateMachine machine) {
+        try {
+            long unused = machine.nextDeadline();
+        } catch (RuntimeException e) {
+            // It may need a first command, or write. So nothing is known of the timers that it has not reached.
+            schema.wirings.forEach(timers -> timers.asked = true);
         }
+    }
+
+    private StoredPart describe(Schema.Part part) {
+        StatePlace place = StatePlace.of(part.entries());
+        Bytes prefix = place.prefix();
+        int shared = Math.min(schema.heapPrefix.length(), prefix.length());
+        StoredPart.Place where = place.root() instanceof MerkleState
+                ? new StoredPart.Place(StoredPart.Home.HEAP, prefix.slice(shared, prefix.length() - shared))
+                : new StoredPart.Place(
+                        place.root() instanceof StoreState && !isOnDisk()
+                                ? StoredPart.Home.STORE
+                                : StoredPart.Home.EITHER,
+                        prefix);
+        boolean mayGo = !MapNames.isConstant(part.name()) && part.entries().first(KeyRange.all()) == null;
+        return new StoredPart(
+                part.kind(),
+                part.name(),
+                where,
+                StoredPart.formatOf(part.keys()),
+                StoredPart.formatOf(part.values()),
+                mayGo);
     }
 
     /** The outboxes of the machine that was opened last. */
     OpenOutboxes outboxes() {
-        return outboxes;
+        return schema.outboxes;
+    }
+
+    /** Those of the machine that was opened last. All machines of one version have them in the same order. */
+    List<Schema.Driven> duties() {
+        return duties;
+    }
+
+    /** Throws {@link MachineFailure} if the machine that was opened last has timers whose failure cannot be undone. */
+    void checkTimers(BooleanSupplier undoes) {
+        if (duties.stream().anyMatch(each -> each.duty().hasCallbacks()) && !undoes.getAsBoolean()) {
+            throw new MachineFailure(
+                    calls.group(),
+                    "open",
+                    new IllegalStateException(
+                            "a callback of Timers that throws must be undone, but this machine overrides"
+                                    + " freeze(), or has a store"
+                                    + " that cannot undo. Keep all its data in keyed state, or use StateTimers"));
+        }
     }
 
     /** Only between batches, because freezing can reshape the tree. Buckets are left out: they count by scanning. */

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.execution;
 
 import io.concordat.api.DurableStore;
 import io.concordat.api.StateMachine;
+import io.concordat.engine.internal.execution.schema.MachineSchema;
 import io.concordat.engine.internal.state.FrozenState;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.state.store.StoreState;
@@ -107,12 +108,13 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
      * Opens a machine that is thrown away, and that reads {@code store} while the group's machine may write it. Throws
      * {@link MachineFailure}.
      */
-    public void tryOpen(FrozenState keyed, StoreState store, int revision) {
+    public MachineSchema tryOpen(FrozenState keyed, StoreState store, int revision, EpochRules rules) {
         MachineOpener opener = new MachineOpener(this, new MerkleState(keyed), store);
-        opener.open(create(), true);
+        StateMachine machine = opener.open(create(), true);
         opener.checkRevision(revision);
         opener.checkSuccessor();
-        opener.warnBeforeFirstStore();
+        opener.checkTimers(rules::undoesStores);
+        return opener.schema(machine);
     }
 
     StateMachine create() {

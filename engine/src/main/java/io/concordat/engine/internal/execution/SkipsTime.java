@@ -8,6 +8,9 @@ public interface SkipsTime {
     /** What is skipped in the batch {@code index}. It is the same on all members for ever. */
     Skipped skipped(long index);
 
+    /** {@code leavesTimers}: whether more timers are due than the batch {@code index} has run. */
+    default void executed(long index, boolean leavesTimers) {}
+
     /**
      * How far the machine's clocks are ahead.
      *

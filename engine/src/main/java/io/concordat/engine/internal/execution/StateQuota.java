@@ -99,6 +99,11 @@ final class StateQuota {
         return limitBelow(size() + MARGIN, client, used(client) + MARGIN);
     }
 
+    /** Whether the whole group has no more room. */
+    boolean isFull() {
+        return size() + MARGIN > bounds.total();
+    }
+
     private @Nullable StateLimit limitBelow(long total, Bytes client, long ofClient) {
         if (suspended) {
             return null;

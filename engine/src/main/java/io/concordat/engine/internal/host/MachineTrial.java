@@ -15,6 +15,7 @@ import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
 import io.concordat.engine.internal.execution.MachineSource;
 import io.concordat.engine.internal.execution.StoreKeeper;
+import io.concordat.engine.internal.execution.schema.MachineSchema;
 import io.concordat.engine.internal.order.replica.Replica;
 import io.concordat.engine.internal.state.FingerprintRule;
 import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,13 +186,18 @@ final class MachineTrial {
                 View stored = before == null || group.equals(before)
                         ? null
                         : host.storage.store.checkpoints().freezeWorking();
+                MachineSchema running = before == null || group.equals(before) ? null : replica.applier.schema();
                 // On the loop that hashes, a long trial would hold up the checkpoints of PBFT.
                 Loop loop = getsStore ? storeLoop() : host.loops.of("trial");
                 loop.execute(() -> {
                     StartRefused refusal = attempt(group, () -> {
                         try (stored) {
                             if (before != null) {
-                                tryOnState(group, !group.equals(before), replica, frozen, stored);
+                                MachineSchema proposed =
+                                        tryOnState(group, !group.equals(before), replica, frozen, stored);
+                                if (proposed != null && running != null && isNewVersion(before, group)) {
+                                    proposed.admitAfter(running);
+                                }
                             } else if (!refused) {
                                 beforeCreation(group, () -> tryNew(group));
                             }
@@ -248,13 +255,21 @@ final class MachineTrial {
 
     private void begin(GroupDefinition group, MachineSource machines) {
         GroupMachine opened = GroupMachine.empty(setup.terms(ReplicaStart.context(setup, group.id())), machines);
+        opened.schema().admit();
         // A single object would keep the effect in its fields, and only at the members that were asked.
         if (!machines.isOneObject()) {
             opened.tryFloor(next.floorOf(group), null);
         }
     }
 
-    private void tryOnState(
+    /** A service that is removed takes its parts with it. */
+    private static boolean isNewVersion(GroupDefinition before, GroupDefinition group) {
+        return group.services().containsAll(before.services())
+                && !group.versions().equals(before.versions());
+    }
+
+    /** Returns the schema of the proposed machine, unless none can be opened beside the running one. */
+    private @Nullable MachineSchema tryOnState(
             GroupDefinition group, boolean changed, Replica replica, FrozenGroup frozen, @Nullable View stored)
             throws IOException {
         MachineSource machines = machines(group, StoreKeeper.NONE);
@@ -265,7 +280,11 @@ final class MachineTrial {
             // A store has one working state, so a second machine is opened only on one that can refuse its writes.
             StoreState keyed = StoreState.of(store);
             if (keyed != null && changed && !machines.isOneObject()) {
-                keyed.reading(stored, () -> machines.tryOpen(frozen.view(), keyed, next.revision()));
+                AtomicReference<MachineSchema> schema = new AtomicReference<>();
+                keyed.reading(
+                        stored,
+                        () -> schema.set(machines.tryOpen(frozen.view(), keyed, next.revision(), setup.rules())));
+                return schema.get();
             }
         } else if (!changed && machines.isOneObject()) {
             // A machine that was passed as one object must not be opened while it runs.
@@ -277,9 +296,12 @@ final class MachineTrial {
                 String running = MachineSource.version(
                         group.name(),
                         ReplicaStart.group(replica.epoch.setup(), group.id()).machines());
+                MachineSchema schema = opened.schema();
                 opened.tryFloor(next.floorOf(group), running);
+                return schema;
             }
         }
+        return null;
     }
 
     private MachineSource machines(GroupDefinition group, StoreKeeper keeper) {

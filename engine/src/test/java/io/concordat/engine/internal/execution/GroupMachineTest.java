@@ -83,7 +83,7 @@ class GroupMachineTest {
         GroupMachine machine =
                 GroupMachine.empty(OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, newest), () -> journal);
         assertThat(machine.batchDue(machine.nextDeadline())).isEqualTo(Long.MAX_VALUE);
-        Map.of(3L, 3L, 20L, 5L, 800L, 100L).forEach((timer, due) -> {
+        Map.of(3L, 3L, 20L, 5L, 400L, 50L, 800L, 60L).forEach((timer, due) -> {
             journal.deadlines.clear();
             journal.deadlines.add(timer * second);
             assertThat(machine.batchDue(machine.nextDeadline())).isEqualTo(due * second);

@@ -52,7 +52,7 @@ final class MovingGroup {
 
     /** As a member does before it agrees to an upgrade. */
     void tryOut(Supplier<StateMachine> next) {
-        source(next, true).tryOpen(machine.keyed(), (StoreState) store.state(), revision);
+        source(next, true).tryOpen(machine.keyed(), (StoreState) store.state(), revision, new OldEpochRules(revision));
     }
 
     void activate(Supplier<StateMachine> next) {

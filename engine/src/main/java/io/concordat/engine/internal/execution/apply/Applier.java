@@ -33,6 +33,7 @@ import io.concordat.engine.internal.execution.readers.GroupReaders;
 import io.concordat.engine.internal.execution.readers.LocalReads;
 import io.concordat.engine.internal.execution.readers.ReaderPool;
 import io.concordat.engine.internal.execution.readers.Rehearsals;
+import io.concordat.engine.internal.execution.schema.MachineSchema;
 import io.concordat.engine.internal.execution.usage.CallBooking;
 import io.concordat.engine.internal.execution.usage.CallTimer;
 import io.concordat.engine.internal.execution.usage.GroupUsage;
@@ -199,6 +200,10 @@ public final class Applier {
         calls.settleUnless(() -> !standing.allows(Use.ANSWER));
         this.opening = new StateOpening(epoch, storage, parts.node.crypto.verifier, calls, snapshots, divergence);
         GroupMachine first = carried == null ? opening.open(restored) : opening.carry(carried);
+        // The first entry holds only the configuration.
+        if (carried == null && restored == null && start.log().tail().index() <= 1) {
+            opening.admit(first);
+        }
         this.machine = first;
         if (carried == null) {
             replay.replaced();
@@ -215,7 +220,7 @@ public final class Applier {
         }
         this.sampling = new StateSampling(
                 clock, new StateSampling.Parts(standing, hasher, divergence), first.fingerprintRule(), this::freeze);
-        this.gauges = new MachineGauges(epoch, counters, tasks, this::machine, () -> sampling.tickStructure(applied));
+        this.gauges = new MachineGauges(epoch, health, tasks, this::machine, () -> sampling.tickStructure(applied));
         ReaderSource source = first.readerSource();
         GroupReaders own = source == null ? null : readerPool.open(source);
         this.readers = own;
@@ -489,6 +494,11 @@ public final class Applier {
                 awaited.add(index, waitNanos, then);
             }
         });
+    }
+
+    /** As {@link GroupMachine#runningSchema}. Only in the callback of {@link #freezeAt}. */
+    public @Nullable MachineSchema schema() {
+        return machine().runningSchema();
     }
 
     /** As {@link #freezeAt}, for a checkpoint. */

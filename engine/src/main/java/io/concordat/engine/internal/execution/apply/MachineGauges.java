@@ -1,11 +1,13 @@
 package io.concordat.engine.internal.execution.apply;
 
+import io.concordat.api.Condition;
 import io.concordat.engine.internal.change.start.ReplicaEpoch;
 import io.concordat.engine.internal.execution.GroupMachine;
-import io.concordat.engine.internal.execution.health.GroupCounters;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.usage.GroupUsage;
 import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.runtime.HostRuntime.Loop;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -19,7 +21,7 @@ public final class MachineGauges {
     public final RoomWatch room;
 
     private final ReplicaEpoch epoch;
-    private final GroupCounters counters;
+    private final ReplicaHealth health;
     private final ApplyLoop loop;
     private final GroupUsage usage;
     private final Supplier<GroupMachine> current;
@@ -37,12 +39,12 @@ public final class MachineGauges {
     /** Each refresh asks {@code sampled} whether the state has its sample. Until then the group is not idle. */
     MachineGauges(
             ReplicaEpoch epoch,
-            GroupCounters counters,
+            ReplicaHealth health,
             ApplyLoop loop,
             Supplier<GroupMachine> current,
             BooleanSupplier sampled) {
         this.epoch = epoch;
-        this.counters = counters;
+        this.health = health;
         this.loop = loop;
         this.usage = loop.usage;
         this.current = current;
@@ -65,7 +67,7 @@ public final class MachineGauges {
         readMetrics();
         busyNanosSinceMetrics = 0;
         long now = epoch.now();
-        counters.views.sample(epoch.group().name(), machine.keyedStore(), now);
+        health.counters.views.sample(epoch.group().name(), machine.keyedStore(), now);
         room.refresh(machine.useOfGroup(), machine.useOfFullestClients(), metrics);
         boolean idle = sampled.getAsBoolean() && metrics.equals(before) && GroupLoops.sleeps(epoch.groupId());
         Loop.Timer next = loop.schedule(idle ? IDLE_REFRESH_NANOS : REFRESH_NANOS, this::refresh);
@@ -75,6 +77,9 @@ public final class MachineGauges {
     private void readMetrics() {
         GroupMachine machine = current.get();
         metrics = machine.metrics();
+        for (String code : List.of(Condition.INDEX_FAILED, Condition.TIMER_FAILED)) {
+            health.conditions.warn(code, machine.warnings().get(code));
+        }
         usage.counted(machine.mapSizes());
     }
 

@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution.apply;
 
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.change.kept.GroupStorage;
@@ -48,6 +49,13 @@ record StateOpening(
             }
         }
         return opened;
+    }
+
+    /** A group that begins with its cluster has had no trial. An old cluster's member may only have been wiped. */
+    void admit(GroupMachine opened) {
+        if (epoch.setup().epoch().revision() >= Revisions.REFUSED_MISUSE) {
+            opened.admit();
+        }
     }
 
     private void connect(GroupMachine opened) {

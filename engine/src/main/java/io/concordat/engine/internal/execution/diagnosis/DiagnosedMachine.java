@@ -8,6 +8,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
+import io.concordat.api.internal.Schema;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.SkipsTime;
 import io.concordat.engine.internal.execution.diagnosis.RecordFormats.OpenedMap;
@@ -86,6 +87,11 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime, MachineW
     }
 
     @Override
+    public void executed(long index, boolean leavesTimers) {
+        time.executed(index, leavesTimers);
+    }
+
+    @Override
     public void open(KeyedState state) {
         clusterNanos = -1;
         timersKnown = false;
@@ -98,7 +104,7 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime, MachineW
             }
         };
         KeyedState recording = new RecordingState(state, Bytes.EMPTY, writes, opened);
-        Runnable open = () -> run("open", call, () -> machine.open(recording));
+        Runnable open = () -> run("open", call, () -> Schema.wrapping(this::drive, () -> machine.open(recording)));
         opening = true;
         store = StoreState.of(durableStore());
         if (store == null) {
@@ -109,6 +115,10 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime, MachineW
         opening = false;
         if (formats != null) {
             formats.opened(MachineOnDisk.unwrap(machine), maps);
+            Schema declared = Schema.opening();
+            if (declared != null) {
+                formats.declares(machine.version(), declared);
+            }
         }
     }
 
@@ -128,6 +138,13 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime, MachineW
         String kind = moves ? "the move to disk at cluster time" : EarlierCommands.TIMER;
         Call call = new Call(kind, clusterNanos, Bytes.EMPTY, ++timers);
         run("expire", timersKnown ? call : null, () -> machine.expire(due));
+    }
+
+    private void drive(boolean callback, Expiry now, Consumer<Expiry> work) {
+        advance(now);
+        String kind = callback ? EarlierCommands.TIMER : "the upkeep of timers and indexes at cluster time";
+        Call call = new Call(kind, clusterNanos, Bytes.EMPTY, ++timers);
+        run("expire", timersKnown ? call : null, () -> work.accept(now));
     }
 
     @Override

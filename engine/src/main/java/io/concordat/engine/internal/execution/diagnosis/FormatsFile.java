@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.execution.diagnosis;
 
 import io.concordat.api.internal.LayoutFormat;
+import io.concordat.engine.internal.execution.schema.UnreadParts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -2,7 +2,9 @@ package io.concordat.engine.internal.execution.diagnosis;
 
 import io.concordat.api.Codec;
 import io.concordat.api.StateMachine;
+import io.concordat.api.internal.Schema;
 import io.concordat.engine.internal.execution.MapFormat;
+import io.concordat.engine.internal.execution.schema.UnreadParts;
 import io.concordat.text.internal.Logs;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,9 @@ public final class RecordFormats {
     private final Set<StoredFormat> converted = new LinkedHashSet<>();
 
     private final Set<String> mistakes = new LinkedHashSet<>();
+    /** Pairs of a version and a subject. */
+    private final Set<List<String>> declared = new LinkedHashSet<>();
+
     private final Set<Loss> losses = new LinkedHashSet<>();
 
     /** A typed map that a machine has created. */
@@ -70,6 +76,14 @@ public final class RecordFormats {
                 .filter(old -> formats.contains(old) && !previous.containsAll(sameSubject(old, formats)))
                 .forEach(converted::add);
         versions.computeIfAbsent(version, same -> new LinkedHashSet<>()).addAll(formats);
+    }
+
+    /** What a version has declared needs no line in the file. */
+    public synchronized void declares(String version, Schema schema) {
+        Stream.concat(schema.abandoned.stream(), schema.converted.stream())
+                .flatMap(name -> Stream.of(
+                        StoredFormat.ofValues(name, new TreeMap<>()), StoredFormat.ofKeys(name, new TreeMap<>())))
+                .forEach(format -> declared.add(List.of(version, format.subject())));
     }
 
     /** A version that converts a map opens it with several codecs, and one of them must read it. */
@@ -158,7 +172,7 @@ public final class RecordFormats {
                 .filter(first -> !file.hasVersion(first.getKey()))
                 .ifPresent(first -> all.addAll(
                         losses(file.before(first.getKey(), first.getValue()), first.getKey(), first.getValue())));
-        all.removeIf(loss -> file.hasLine(loss.acceptance()));
+        all.removeIf(loss -> file.hasLine(loss.acceptance()) || declared.contains(List.of(loss.version, loss.subject)));
         List<String> messages = new ArrayList<>();
         for (Loss loss : all) {
             if (file.predates(loss.version, loss.notation())) {

@@ -5,8 +5,10 @@ import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.View;
+import io.concordat.api.internal.Mistake;
 import io.concordat.api.internal.PlacedState;
 import io.concordat.api.internal.ReadableState;
+import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.StatePlace;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.bytes.Bytes;
@@ -40,22 +42,20 @@ final class RecordingState implements KeyedState, PlacedState, ReadableState, Wa
     }
 
     @Override
-    public void timersUsed(String name, TimerUse use) {
-        if (state instanceof WatchedState watched) {
-            watched.timersUsed(name, use);
-        }
-    }
-
-    @Override
     public void named(String kind, String name) {
         WatchedState.withName(state, kind, name);
     }
 
     @Override
-    public void misused(String mistake) {
+    public void misused(Mistake mistake) {
         if (state instanceof WatchedState watched) {
             watched.misused(mistake);
         }
+    }
+
+    @Override
+    public @Nullable Schema schema() {
+        return state instanceof WatchedState watched ? watched.schema() : null;
     }
 
     @Override
@@ -72,7 +72,8 @@ final class RecordingState implements KeyedState, PlacedState, ReadableState, Wa
     public void put(Bytes key, Bytes value) {
         Bytes before = state.get(key);
         state.put(key, value);
-        note(key, new Write(before, value, map));
+        // The machine may go on to change its arrays.
+        note(Bytes.wrap(key.toArray()), new Write(before, Bytes.wrap(value.toArray()), map));
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class MapNames {
 
     /** The JVM interns constants. The copy keeps this test from interning {@code name} itself. */
     @SuppressWarnings("ReferenceEquality")
-    private static boolean isConstant(String name) {
+    public static boolean isConstant(String name) {
         return String.valueOf(name.toCharArray()).intern() == name;
     }
 

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.state.store;
 import io.concordat.api.Codec;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
+import io.concordat.api.internal.Mistake;
 import io.concordat.api.internal.ScopedView.ScopedState;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.bytes.Bytes;
@@ -25,7 +26,7 @@ final class StoreScope extends ScopedState implements WatchedState {
     }
 
     @Override
-    public void misused(String mistake) {
+    public void misused(Mistake mistake) {
         store.misused(mistake);
     }
 

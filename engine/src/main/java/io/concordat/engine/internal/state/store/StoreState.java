@@ -7,6 +7,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.KeyedStore;
 import io.concordat.api.View;
 import io.concordat.api.internal.BatchedState;
+import io.concordat.api.internal.Mistake;
 import io.concordat.api.internal.ScopedView.ScopedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.machine.internal.MoveTarget;
@@ -41,7 +42,7 @@ public final class StoreState implements BatchedState, MoveTarget {
     private volatile Runnable writeCheck = this::refuseWithoutNode;
     private volatile BooleanSupplier inCall = () -> false;
     private volatile BooleanSupplier helpsCall = () -> false;
-    private volatile Consumer<String> onMisuse = mistake -> {};
+    private volatile Consumer<Mistake> onMisuse = mistake -> {};
     /** Whether the present batch has written on a helper thread. */
     private boolean helped;
 
@@ -102,11 +103,11 @@ public final class StoreState implements BatchedState, MoveTarget {
     }
 
     /** {@code handler} gets the mistakes of the maps in this store, and throws to fail the running call. */
-    public void reportMisuseTo(Consumer<String> handler) {
+    public void reportMisuseTo(Consumer<Mistake> handler) {
         onMisuse = handler;
     }
 
-    void misused(String mistake) {
+    void misused(Mistake mistake) {
         onMisuse.accept(mistake);
     }
 

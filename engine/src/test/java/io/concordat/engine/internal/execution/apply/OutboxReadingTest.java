@@ -11,6 +11,7 @@ import io.concordat.api.StateOutbox;
 import io.concordat.api.internal.OpenOutboxes;
 import io.concordat.api.internal.OutboxRead;
 import io.concordat.api.internal.OutboxView;
+import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.ScopedView.ScopedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.state.MerkleState;
@@ -23,7 +24,9 @@ class OutboxReadingTest {
     private final KeyedState state = new MerkleState();
 
     private static OpenOutboxes madeOn(KeyedState... states) {
-        return OpenOutboxes.madeBy(() -> List.of(states).forEach(each -> new StateOutbox<>(each, "out", Codec.UTF8)));
+        return new Schema()
+                .fill(() -> List.of(states).forEach(each -> new StateOutbox<>(each, "out", Codec.UTF8)), () -> "1")
+                .outboxes;
     }
 
     @Test

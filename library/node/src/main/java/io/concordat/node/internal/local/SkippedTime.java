@@ -13,11 +13,26 @@ public final class SkippedTime implements SkipsTime {
     private final TreeMap<Long, Skipped> totals = new TreeMap<>(Map.of(0L, Skipped.NOTHING));
 
     private long newestIndex;
+    private long lastExecuted;
+    private boolean hasDueTimers;
 
     @Override
     public synchronized Skipped skipped(long index) {
         newestIndex = Math.max(newestIndex, index);
         return totals.floorEntry(index).getValue();
+    }
+
+    @Override
+    public synchronized void executed(long index, boolean leavesTimers) {
+        if (index > lastExecuted) {
+            lastExecuted = index;
+            hasDueTimers = leavesTimers;
+        }
+    }
+
+    /** As of the newest batch that any member has executed. */
+    public synchronized boolean hasDueTimers() {
+        return hasDueTimers;
     }
 
     /** Skips further {@code nanos} of cluster time, and sets the date {@code dateMillis} ahead of the real one. */

@@ -120,6 +120,8 @@ final class NodeMeters {
             Condition.OTHER_LOG,
             Condition.DATE_REFUSED,
             Condition.CLOCKS_DIFFER,
+            Condition.INDEX_FAILED,
+            Condition.TIMER_FAILED,
             Condition.FAILED);
 
     /** From 100 microseconds to 50 seconds. Micrometer's own choice has about 70 buckets for each timer. */

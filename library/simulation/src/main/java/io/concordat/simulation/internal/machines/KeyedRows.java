@@ -7,7 +7,7 @@ import io.concordat.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /** Rows in the keyed state. */
-record KeyedRows(KeyedState state) implements Rows {
+record KeyedRows(KeyedState state) implements TableRows {
     private static Bytes key(int row) {
         return new ByteWriter(4).u32(row).toBytes();
     }

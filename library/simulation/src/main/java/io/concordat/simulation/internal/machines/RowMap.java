@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Rows that the engine knows only as a stream of bytes. */
-final class RowMap implements Rows {
+final class RowMap implements TableRows {
     private final TreeMap<Integer, Bytes> rows = new TreeMap<>();
 
     /** Null after a write. */

@@ -69,7 +69,7 @@ record TableCommand(int flags, int first, int count, long seed) {
     }
 
     /** A hostile client may have changed any field. */
-    Bytes run(Table table, Rows rows, int revision) {
+    Bytes run(Table table, TableRows rows, int revision) {
         long found = 0;
         for (int i = 0; i < Math.min(count, MOST_ROWS); i++) {
             int row = Math.floorMod(first + i, table.rows());

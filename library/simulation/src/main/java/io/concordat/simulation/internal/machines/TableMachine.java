@@ -23,7 +23,7 @@ final class TableMachine implements StateMachine {
     private final StateMachine other;
     private final @Nullable DurableStore store;
     private final RowMap own = new RowMap();
-    private Rows rows;
+    private TableRows rows;
 
     /** Null if the last command went to the other machine. */
     private @Nullable TableCommand last;

@@ -49,7 +49,7 @@ final class TableModel implements Workload.Model {
         return decoded == null ? other.answer(position, query, answered) : decoded.run(new RowsAt(position));
     }
 
-    private final class RowsAt implements Rows {
+    private final class RowsAt implements TableRows {
         private final long position;
 
         RowsAt(long position) {

@@ -26,7 +26,7 @@ record TableQuery(int row) {
                 : null;
     }
 
-    Bytes run(Rows rows) {
+    Bytes run(TableRows rows) {
         return new ByteWriter(12)
                 .u32(Objects.hashCode(rows.get(row)))
                 .u64(rows.count(row, row + COUNTED))

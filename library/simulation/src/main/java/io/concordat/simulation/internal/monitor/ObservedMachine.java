@@ -10,6 +10,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.api.View;
 import io.concordat.api.internal.EngineCall;
+import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.WrappedCall;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
@@ -29,6 +30,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +89,8 @@ public final class ObservedMachine implements StateMachine, MachineWrapper {
         hosted = source.get();
         ReaderRules.check(hosted, source);
         machine = invariants.machine.watch(node, hosted, epoch > 0);
-        machine.open(state.scoped(MACHINE));
+        Schema.beginsAt(state.scoped(MACHINE));
+        Schema.wrapping(this::drive, () -> machine.open(state.scoped(MACHINE)));
         counters = state.scoped(COUNTERS);
         if (services != null) {
             services.open(state.scoped(SERVICES));
@@ -386,6 +389,15 @@ public final class ObservedMachine implements StateMachine, MachineWrapper {
         machine.expire(new InnerExpiry(due));
         if (!movesEntries) {
             reports.expired(due.clusterNanos(), date);
+        }
+    }
+
+    private void drive(boolean callback, Expiry now, Consumer<Expiry> work) {
+        enter(now.clusterNanos());
+        work.accept(new InnerExpiry(now));
+        if (callback) {
+            count("expire");
+            reports.expired(now.clusterNanos(), dateOf(now));
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Values by the number of their row. */
-interface Rows {
+interface TableRows {
     @Nullable
     Bytes get(int row);
 

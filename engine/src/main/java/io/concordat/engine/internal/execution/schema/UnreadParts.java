@@ -1,4 +1,4 @@
-package io.concordat.engine.internal.execution.diagnosis;
+package io.concordat.engine.internal.execution.schema;
 
 import io.concordat.api.internal.LayoutFormat;
 import java.util.HashSet;
@@ -13,11 +13,11 @@ import java.util.stream.Stream;
  * Finds the parts of a stored format that another format does not read. Types are paired by their place in the value,
  * because a new version often has records with other names, and because several records may have equal components.
  */
-final class UnreadParts {
-    static final String WRITTEN_AS = "(written as)";
+public final class UnreadParts {
+    public static final String WRITTEN_AS = "(written as)";
 
     /** Ends the part that holds the name which a member of a sealed interface writes before its value. */
-    static final String NAME = ".(name)";
+    public static final String NAME = ".(name)";
 
     private static final String ROOT = "(value)";
 
@@ -32,7 +32,7 @@ final class UnreadParts {
     }
 
     /** Both formats are from {@code Codec.describeFormat}. Without a root, parts are paired by their whole names. */
-    static SortedSet<String> of(SortedMap<String, String> stored, SortedMap<String, String> read) {
+    public static SortedSet<String> of(SortedMap<String, String> stored, SortedMap<String, String> read) {
         UnreadParts parts = new UnreadParts(stored, read);
         Set<String> roots = stored.containsKey(ROOT) ? Set.of(ROOT) : stored.keySet();
         roots.forEach(root -> parts.compareParts(root, root));

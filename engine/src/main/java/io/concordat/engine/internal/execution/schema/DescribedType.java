@@ -1,4 +1,4 @@
-package io.concordat.engine.internal.execution.diagnosis;
+package io.concordat.engine.internal.execution.schema;
 
 import java.util.ArrayList;
 import java.util.List;

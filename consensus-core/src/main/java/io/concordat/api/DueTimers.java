@@ -1,0 +1,140 @@
+package io.concordat.api;
+
+import io.concordat.api.internal.Duty;
+import io.concordat.api.internal.EngineCall;
+import io.concordat.bytes.ByteWriter;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * The two queues of a set of {@link Timers}, as the engine runs them. A key is in one of them. A timer whose callback
+ * has failed waits in cluster time, even if it had a date.
+ */
+final class DueTimers<K> implements Duty {
+    // These values decide the replicated state, so no release may change them.
+    private static final long FIRST_PAUSE_NANOS = 1_000_000_000L;
+    private static final long LONGEST_PAUSE_NANOS = 300 * FIRST_PAUSE_NANOS;
+
+    private final String name;
+    private final Codec<K> keys;
+    private final BiConsumer<K, Expiry> callback;
+    private final TimerQueue delays;
+    private final DateTimers dates;
+    private final TimerQueue dated;
+
+    DueTimers(KeyedState state, String name, Codec<K> keys, BiConsumer<K, Expiry> callback) {
+        this.name = name;
+        this.keys = keys;
+        this.callback = callback;
+        this.delays = new TimerQueue(TimerQueue.scopeOf(state, name), name, keys).driven();
+        this.dates = new DateTimers(state, name, keys);
+        this.dated = dates.timers.driven();
+    }
+
+    void inClusterTime(Bytes key, long nanos) {
+        cancel(key);
+        delays.add(key, nanos);
+    }
+
+    void atDate(Bytes key, long millis) {
+        cancel(key);
+        dated.add(key, millis);
+    }
+
+    boolean cancel(Bytes key) {
+        boolean delayed = delays.cancel(key);
+        if (delayed) {
+            delays.failures.remove(key);
+        }
+        return dated.cancel(key) || delayed;
+    }
+
+    boolean contains(Bytes key) {
+        return delays.deadline(key).isPresent() || dated.deadline(key).isPresent();
+    }
+
+    boolean hasFailed(Bytes key) {
+        return delays.failures.get(key) != null;
+    }
+
+    boolean isDue(Bytes key, Expiry now) {
+        return delays.deadline(key).orElse(Long.MAX_VALUE) <= now.clusterNanos()
+                || (now.hasDate()
+                        && dated.deadline(key).orElse(Long.MAX_VALUE)
+                                <= now.date().toEpochMilli());
+    }
+
+    long count() {
+        return delays.count() + dated.count();
+    }
+
+    @Override
+    public long nextDeadline() {
+        return Math.min(delays.earliest(), dates.nextDeadline());
+    }
+
+    /** Neither queue can keep the other one waiting. A timer that a callback sets waits for the next batch. */
+    @Override
+    public List<Bytes> due(Expiry now, int most) {
+        List<Bytes> byDate = new ArrayList<>();
+        if (dates.nextDeadline() <= now.clusterNanos()) {
+            long millis = dates.readDate(now);
+            byDate = millis == DateTimers.NO_DATE ? byDate : dated.due(millis, most);
+        }
+        List<Bytes> due = delays.due(now.clusterNanos(), most - Math.min(byDate.size(), most / 2));
+        due.addAll(byDate.subList(0, Math.min(byDate.size(), most - due.size())));
+        return due;
+    }
+
+    @Override
+    public void run(Bytes key, Expiry now) {
+        if (isDue(key, now)) {
+            cancel(key);
+            try {
+                callback.accept(keys.decode(key), now);
+            } catch (MalformedException e) {
+                throw new IllegalStateException(
+                        "the codec of the timers '" + name + "' cannot read the key " + key.toHex(), e);
+            }
+        }
+    }
+
+    @Override
+    public void failed(Bytes key, Expiry now) {
+        EngineCall.of(now).hide();
+        int failures = failuresOf(key);
+        long pause = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << Math.min(failures, 16));
+        inClusterTime(key, now.clusterNanos() + pause);
+        delays.failures.put(key, new ByteWriter(Long.BYTES).u64(failures + 1).toBytes());
+    }
+
+    private int failuresOf(Bytes key) {
+        Bytes stored = delays.failures.get(key);
+        return stored == null ? 0 : (int) stored.u64(0);
+    }
+
+    @Override
+    public boolean hasCallbacks() {
+        return true;
+    }
+
+    @Override
+    public void report(BiConsumer<String, Long> gauges, BiConsumer<String, String> warnings) {
+        // A store reads each entry that it counts.
+        long failing = delays.failures.count(KeyRange.all().limit(1_000));
+        gauges.accept("timers." + name + ".failing", failing);
+        Map.Entry<Bytes, Bytes> first = failing == 0 ? null : delays.failures.first(KeyRange.all());
+        if (first != null) {
+            warnings.accept(
+                    Condition.TIMER_FAILED,
+                    "the callback of the timers '" + name + "' has failed " + failuresOf(first.getKey())
+                            + " times for the key " + CheckedCodec.describe(keys, first.getKey())
+                            + ". The log has its exception. Cancel that timer, or deploy a version that mends the"
+                            + " callback");
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.concordat.api;
+
+import io.concordat.api.internal.Mistake;
+import io.concordat.api.internal.WatchedState;
+import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the rows of a map, in the order of its own keys. */
+final class MapRows<K, V> implements Rows.Source<K, V> {
+    final KeyedState state;
+    final String name;
+    private final Codec<K> keys;
+    private final CheckedCodec<V> values;
+
+    MapRows(KeyedState state, String name, Codec<K> keys, CheckedCodec<V> values) {
+        this.state = state;
+        this.name = name;
+        this.keys = keys;
+        this.values = values;
+    }
+
+    @Override
+    public String name() {
+        return "the map '" + name + "'";
+    }
+
+    @Override
+    public Codec<K> keys() {
+        return keys;
+    }
+
+    @Override
+    public KeyRange rangeOf(Bytes key) {
+        return KeyRange.all().from(key).through(key);
+    }
+
+    @Override
+    public View entries() {
+        return state;
+    }
+
+    @Override
+    public V row(Bytes key, Bytes value) {
+        return decode(key, value);
+    }
+
+    /** A stored key, for a message. */
+    String describe(Bytes row) {
+        return CheckedCodec.describe(keys, row);
+    }
+
+    @SuppressWarnings("NullAway") // A codec that has bytes for null may return it.
+    V decode(Bytes row, Bytes stored) {
+        try {
+            return whole(stored);
+        } catch (MalformedException e) {
+            throw unreadable(describe(row), e);
+        }
+    }
+
+    /** The next write of this value would erase what its record lacks. */
+    private @Nullable V whole(Bytes stored) throws MalformedException {
+        SkippedValues skipped = new SkippedValues();
+        V value = values.decodeStored(stored, skipped);
+        if (skipped.lost != null) {
+            WatchedState.report(
+                    state,
+                    new Mistake(
+                            "The map '" + name + "' holds " + skipped.lost
+                                    + ", which that record lacks, so a write would lose its value. Keep the component,"
+                                    + " or declare @JsonAlias or @JsonIgnoreProperties; see"
+                                    + " docs/use/typed-commands.md#change-a-record-later.",
+                            false));
+        }
+        return value;
+    }
+
+    private IllegalStateException unreadable(String key, MalformedException cause) {
+        return new IllegalStateException(
+                "the state holds a value that its codec cannot read: " + cause.getMessage() + "; key " + key + ", "
+                        + values,
+                cause);
+    }
+}

@@ -1,0 +1,50 @@
+package io.concordat.api;
+
+import io.concordat.api.internal.Schema;
+import java.util.Objects;
+
+/**
+ * The maps, timers, request ids and outboxes that {@link StateMachine#open} creates are the machine's schema. A new
+ * version is refused if it would lose what the running one has stored, unless it declares its intent here. A
+ * declaration changes no result, so adding one needs no new {@link StateMachine#version}.
+ *
+ * <pre>{@code StateSchema.of(state).abandons("drafts").converts("accounts");}</pre>
+ */
+public final class StateSchema {
+    private final Schema schema;
+
+    private StateSchema(Schema schema) {
+        this.schema = schema;
+    }
+
+    /** Call it in {@code open}, with the state that this gets. */
+    public static StateSchema of(KeyedState state) {
+        Schema.requireOpening(state, "the declarations of StateSchema");
+        return new StateSchema(Objects.requireNonNullElseGet(Schema.opening(), Schema::new));
+    }
+
+    /** This version no longer creates the parts of this name in {@code open}. Their entries stay in the state. */
+    public StateSchema abandons(String name) {
+        schema.abandoned.add(name);
+        return this;
+    }
+
+    /**
+     * This version reads the part of this name with other codecs than it was written with, or with several, and its own
+     * code sees to it that nothing is lost.
+     */
+    public StateSchema converts(String name) {
+        schema.converted.add(name);
+        return this;
+    }
+
+    /**
+     * Allows {@code ZoneId}, {@code ZonedDateTime} and {@code Currency} in records. Every member, and every later
+     * replay of the log, must then run on a JDK with the same data for the zones and currencies in use. {@link Zone}
+     * needs no such promise.
+     */
+    public StateSchema keepsJdksEqual() {
+        schema.hasEqualJdks = true;
+        return this;
+    }
+}

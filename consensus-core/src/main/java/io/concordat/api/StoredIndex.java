@@ -1,0 +1,192 @@
+package io.concordat.api;
+
+import io.concordat.api.IndexProgress.Phase;
+import io.concordat.api.internal.Schema;
+import io.concordat.api.internal.WatchedState;
+import io.concordat.bytes.Bytes;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The entries of one index: how a write to the map changes them, and whether they may be read. */
+final class StoredIndex<I, V> implements Rows.Source<I, V> {
+    final MapRows<?, V> map;
+    final KeyedState entries;
+    private final Definition<I, V> definition;
+    private final KeyedState progress;
+    private final Bytes id;
+    private final @Nullable Schema schema;
+    private boolean unchanged;
+
+    record Definition<I, V>(String name, KeyCodec<I> keys, Function<V, @Nullable I> keyOf, boolean unique) {}
+
+    StoredIndex(MapRows<?, V> map, Definition<I, V> definition, IndexScopes scopes, @Nullable Schema schema) {
+        if (!definition.keys.isPrefixFree()) {
+            throw new IllegalArgumentException(
+                    "the index '" + definition.name + "' needs keys of which none begins with"
+                            + " another: use RecordKeyCodec or KeyCodec.LONG, or override isPrefixFree()");
+        }
+        this.map = map;
+        this.definition = definition;
+        this.schema = schema;
+        this.id = IndexScopes.id(map.name, definition.name);
+        this.progress = scopes.progress();
+        this.entries =
+                WatchedState.withName(scopes.entries(id), "index", shortName().intern());
+        scopes.declare(id);
+    }
+
+    String shortName() {
+        return map.name + "." + definition.name;
+    }
+
+    @Override
+    public String name() {
+        return "the index '" + definition.name + "' of the map '" + map.name + "'";
+    }
+
+    @Override
+    public KeyCodec<I> keys() {
+        return definition.keys;
+    }
+
+    @Override
+    public KeyRange rangeOf(Bytes key) {
+        return KeyRange.prefix(key);
+    }
+
+    @Override
+    public View entries() {
+        if (!isReady()) {
+            IndexProgress now = progress();
+            throw new IndexUnavailableException(name()
+                    + (now == null || now.obstacle() == IndexProgress.Obstacle.NONE
+                            ? " is being built; try again in a moment"
+                            : " cannot be built; the warning " + Condition.INDEX_FAILED
+                                    + " of the members names the row"));
+        }
+        return entries;
+    }
+
+    @Override
+    public V row(Bytes key, Bytes row) {
+        Bytes stored = map.state.get(row);
+        if (stored == null) {
+            throw new IllegalStateException(name() + " has an entry for the missing row " + map.describe(row)
+                    + ". Write to a map only through the objects that open() has made");
+        }
+        return map.decode(row, stored);
+    }
+
+    void declareUnchanged() {
+        unchanged = true;
+    }
+
+    /** Null before the engine has begun with this index. */
+    @Nullable
+    IndexProgress progress() {
+        Bytes stored = progress.get(id);
+        return stored == null ? null : IndexProgress.decode(stored);
+    }
+
+    void store(IndexProgress next) {
+        progress.put(id, next.encode());
+    }
+
+    /** Null where no engine runs the machine, as on a frozen view. Any version's index counts there. */
+    @Nullable
+    String version() {
+        return schema == null ? null : schema.version();
+    }
+
+    boolean isOfThisVersion(IndexProgress stored) {
+        String version = version();
+        return stored.phase() != Phase.DROPPING && (version == null || version.equals(stored.version()));
+    }
+
+    boolean isReady() {
+        IndexProgress now = progress();
+        if (now == null) {
+            return map.state.first(KeyRange.all()) == null;
+        }
+        return now.phase() == Phase.COMPLETE ? unchanged || isOfThisVersion(now) : unchanged && now.intact();
+    }
+
+    /** The key of the entry for a row; null if it has none. The function sees the value as it is read back. */
+    @Nullable
+    Bytes entryFor(Bytes row, Bytes stored, MapIndexes.Decoded decoded) {
+        I key = definition.keyOf.apply(decoded.by(map, row, stored));
+        if (key == null) {
+            return null;
+        }
+        Bytes encoded = definition.keys.encode(key);
+        return definition.unique ? encoded : Bytes.concat(encoded, row);
+    }
+
+    private @Nullable Bytes presentEntryFor(Bytes row) {
+        Bytes stored = map.state.get(row);
+        return stored == null ? null : entryOrNull(row, stored, new MapIndexes.Decoded());
+    }
+
+    /** As {@link #entryFor}, but null if that throws. */
+    @Nullable
+    Bytes entryOrNull(Bytes row, Bytes stored, MapIndexes.Decoded decoded) {
+        try {
+            return entryFor(row, stored, decoded);
+        } catch (RuntimeException e) {
+            // No step can have made an entry for it, and the row must stay removable.
+            return null;
+        }
+    }
+
+    /** The other row that has {@code entry} by right; null if there is none. */
+    @Nullable
+    Bytes rivalFor(Bytes entry, Bytes row) {
+        Bytes holder = definition.unique ? entries.get(entry) : null;
+        return holder == null || holder.equals(row) || !entry.equals(presentEntryFor(holder)) ? null : holder;
+    }
+
+    /** The writes for a change of a row. It writes nothing itself, so that the map stays whole if it throws. */
+    Runnable prepare(MapIndexes.RowChange change) {
+        Bytes row = change.row();
+        Bytes before = change.before() == null ? null : entryOrNull(row, change.before(), change.decodedBefore());
+        Bytes after;
+        try {
+            after = change.after() == null ? null : entryFor(row, change.after(), change.decodedAfter());
+            Bytes rival = after == null || after.equals(before) ? null : rivalFor(after, row);
+            if (rival != null) {
+                throw new DuplicateKeyException(name() + " is unique, but the row " + map.describe(row)
+                        + " has the key of the row " + map.describe(rival));
+            }
+        } catch (RuntimeException e) {
+            if (isReady()) {
+                throw e;
+            }
+            return () -> {
+                move(row, before, null);
+                revisit(row);
+            };
+        }
+        return () -> move(row, before, after);
+    }
+
+    private void move(Bytes row, @Nullable Bytes before, @Nullable Bytes after) {
+        if (Objects.equals(before, after)) {
+            return;
+        }
+        if (before != null && (!definition.unique || row.equals(entries.get(before)))) {
+            entries.remove(before);
+        }
+        if (after != null) {
+            entries.put(after, row);
+        }
+    }
+
+    /** Commands go on while an index is incomplete, so the steps must meet this row again, and report it. */
+    private void revisit(Bytes row) {
+        IndexProgress now = progress();
+        if (now != null && now.phase() == Phase.FILLING && row.compareTo(now.next()) < 0) {
+            store(IndexProgress.at(Phase.FILLING, now.version(), row, false));
+        }
+    }
+}
