@@ -2,6 +2,7 @@ package io.concordat.simulation;
 
 import io.concordat.engine.internal.execution.diagnosis.EarlierCommands;
 import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.simulation.internal.machines.ReplyKinds;
 import io.concordat.simulation.internal.world.ByzantineCounts;
 import io.concordat.simulation.internal.world.FaultCounts;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ public final class SimulationReport {
     private final List<SimulationResult> failures = new ArrayList<>();
     private final FaultTally faults = new FaultTally();
     private final ByzantineTally byzantine = new ByzantineTally();
+    private final ReplyKinds replies = new ReplyKinds();
     private long seeds;
     private long simulatedNanos;
     private long events;
@@ -46,6 +48,7 @@ public final class SimulationReport {
         traceHash += SeededRandom.mix(result.seed() ^ result.traceHash());
         faults.counts.add(result.faults().counts);
         byzantine.counts.add(result.byzantine().counts);
+        replies.add(result.replies());
         if (!result.passed()) {
             failures.add(result);
         }
@@ -67,6 +70,14 @@ public final class SimulationReport {
     /** To be read when all seeds have been added. */
     public ByzantineTally byzantine() {
         return byzantine;
+    }
+
+    /**
+     * For each record of a typed workload, how often the first group has given each kind of reply: a record's name, a
+     * constant, {@code true}, {@code empty} and so on.
+     */
+    public synchronized SortedMap<String, SortedMap<String, Long>> replies() {
+        return replies.byRequest();
     }
 
     public synchronized long seeds() {
@@ -92,11 +103,26 @@ public final class SimulationReport {
 
     @Override
     public synchronized String toString() {
-        return seeds + " seeds, " + failures.size() + " failures, " + events + " events, faults " + faults.fired();
+        return seeds + " seeds, " + failures.size() + " failures, " + events + " events, faults " + faults.fired()
+                + coverage();
     }
 
-    /** Throws {@link AssertionError} with every failed seed and its violation, and the first one shrunk. */
+    private String coverage() {
+        List<String> led = byzantine.byBehaviour().entrySet().stream()
+                .map(each -> each.getKey() + (each.getValue().led() > 0 ? " has led" : " has never led"))
+                .toList();
+        return (replies().isEmpty() ? "" : ", replies " + replies())
+                + (led.isEmpty() ? "" : ", Byzantine members " + led);
+    }
+
+    /**
+     * Throws {@link AssertionError} with every failed seed and its violation, and the first one shrunk. For a typed
+     * workload, it first prints this report to stdout, which shows what the seeds have tested.
+     */
     public void orThrow() {
+        if (!replies().isEmpty()) {
+            System.out.println(this);
+        }
         if (!passed()) {
             String shrunk = explanation.apply(failures().get(0));
             throw new AssertionError(failures().stream()
@@ -127,8 +153,9 @@ public final class SimulationReport {
          * @param contradictions of such a replica that correct replicas kept as evidence
          * @param deposed times that a correct replica left a view in which such a replica was primary
          * @param executed batches that correct replicas executed beside such a replica
+         * @param led times that a correct replica entered a view in which such a replica was primary
          */
-        public record Counts(long deviated, long refused, long contradictions, long deposed, long executed) {}
+        public record Counts(long deviated, long refused, long contradictions, long deposed, long executed, long led) {}
 
         /** How often Byzantine replicas changed each field of a message, by the state of the sender. */
         public SortedMap<String, TreeMap<String, Long>> changedFields() {

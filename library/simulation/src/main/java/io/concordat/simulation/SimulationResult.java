@@ -4,6 +4,7 @@ import io.concordat.simulation.SimulationReport.ByzantineTally;
 import io.concordat.simulation.SimulationReport.FaultTally;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
 
 /**
  * The result of one seed.
@@ -13,6 +14,7 @@ import java.util.Locale;
  * @param faultList all faults in the order of time
  * @param traceHash equal for equal plans, on one build
  * @param replied operations with a result; the other {@code asked} ones were refused or have an unknown outcome
+ * @param replies as {@link SimulationReport#replies}
  */
 public record SimulationResult(
         long seed,
@@ -27,7 +29,8 @@ public record SimulationResult(
         long replied,
         long refused,
         long unknown,
-        ByzantineTally byzantine) {
+        ByzantineTally byzantine,
+        SortedMap<String, SortedMap<String, Long>> replies) {
 
     public boolean passed() {
         return violations.isEmpty();

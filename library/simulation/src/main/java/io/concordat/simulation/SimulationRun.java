@@ -140,7 +140,8 @@ final class SimulationRun {
                 tally.replied,
                 tally.refused,
                 tally.unknown,
-                new ByzantineTally(byzantine));
+                new ByzantineTally(byzantine),
+                cluster.invariants.clients.replyKinds());
     }
 
     private void startClientsOfNewGroups(Configuration configuration) {

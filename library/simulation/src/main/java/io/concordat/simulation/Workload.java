@@ -24,6 +24,28 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
     /** Draws bytes. They must depend on {@code random} alone. */
     public interface Source {
         Bytes next(RandomSource random);
+
+        /** The source of one client's commands, which may remember the replies to them. */
+        default Source forClient() {
+            return this;
+        }
+
+        /** A command of that client has got its reply. */
+        default void replied(Bytes command, Bytes reply) {}
+    }
+
+    /**
+     * Chooses the commands of one simulated client, and sees its replies. A client may have several commands in flight,
+     * and under faults some get no reply.
+     *
+     * @param <Q> commands and queries
+     * @param <R> replies
+     */
+    public interface Client<Q, R> {
+        /** It must depend only on {@code random} and on the replies so far. */
+        Q next(RandomSource random);
+
+        void replied(Q command, R reply);
     }
 
     /**
@@ -74,7 +96,10 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
          */
         default void atDate(Instant date) {}
 
-        /** The machine's {@code expire} has run. Called once for each run, in its order among the commands. */
+        /**
+         * A timer's callback, or the machine's {@code expire}, has run. Called once for each run, in its order among
+         * the commands.
+         */
         default void timerRan(long clusterNanos) {}
 
         /** The following commands and timers run in this version of the machine: see {@link Simulation#upgradeTo}. */
@@ -129,7 +154,10 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
          */
         default void atDate(Instant date) {}
 
-        /** The machine's {@code expire} has run. Called once for each run, in its order among the commands. */
+        /**
+         * A timer's callback, or the machine's {@code expire}, has run. Called once for each run, in its order among
+         * the commands.
+         */
         default void timerRan(long clusterNanos) {}
 
         /** The following commands and timers run in this version of the machine: see {@link Simulation#upgradeTo}. */
@@ -165,5 +193,51 @@ public record Workload(Supplier<StateMachine> machine, Source command, Source qu
                 random -> codec.requests().encode(command.apply(random)),
                 random -> codec.requests().encode(query.apply(random)),
                 () -> new TypedModel<>(codec, check.get()));
+    }
+
+    /**
+     * As {@link #typed}, for commands that need what earlier ones have returned, such as an id or the token of a lease.
+     *
+     * @param client makes a new one for each client of each seed
+     */
+    public static <Q, R> Workload withClients(
+            Supplier<StateMachine> machine,
+            Codec.Pair<Q, R> codec,
+            Supplier<Client<Q, R>> client,
+            Function<RandomSource, ? extends Q> query,
+            Supplier<Check<Q, R>> check) {
+        return new Workload(
+                machine,
+                new RememberingSource<>(codec, client),
+                random -> codec.requests().encode(query.apply(random)),
+                () -> new TypedModel<>(codec, check.get()));
+    }
+
+    /** The commands of {@link Client}s. Thread-safe, unlike the sources that it makes. */
+    private record RememberingSource<Q, R>(Codec.Pair<Q, R> codec, Supplier<Client<Q, R>> clients) implements Source {
+        /** For a stranger, who remembers nothing. */
+        @Override
+        public Bytes next(RandomSource random) {
+            return forClient().next(random);
+        }
+
+        @Override
+        public Source forClient() {
+            Client<Q, R> client = clients.get();
+            TypedModel<Q, R> reader = new TypedModel<>(codec, (command, reply) -> {});
+            return new Source() {
+                @Override
+                public Bytes next(RandomSource random) {
+                    return codec.requests().encode(client.next(random));
+                }
+
+                @Override
+                public void replied(Bytes command, Bytes reply) {
+                    if (!reply.equals(TypedModel.UNREADABLE)) {
+                        client.replied(reader.request(command), reader.decoded(command, reply));
+                    }
+                }
+            };
+        }
     }
 }

@@ -14,6 +14,7 @@ import io.concordat.client.internal.session.SessionListener;
 import io.concordat.crypto.Signer;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
+import io.concordat.simulation.Workload;
 import io.concordat.simulation.internal.byzantine.HostileDialer;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
@@ -74,6 +75,7 @@ public final class SimulatedClient {
     private final boolean small;
     private final ClientBehaviour behaviour;
     private final Tally tally;
+    private final Workload.Source source;
     private final RandomSource random;
     private final NodeClock clock;
     private final long pace;
@@ -142,6 +144,7 @@ public final class SimulatedClient {
         this.small = cluster.plan.clients > 1 && machine == cluster.machines.client(cluster.plan.clients - 1);
         this.machine = machine;
         this.tally = tally;
+        this.source = cluster.plan.workload.command().forClient();
         this.random = cluster.random.split();
         this.clock = new NodeClock(cluster.time, random.nextLong() >>> 4);
         // Stale answers appear when one client reads quickly on one side while another writes on the other.
@@ -405,14 +408,14 @@ public final class SimulatedClient {
 
     private void submit(ClientSession open, int padding, long timeoutNanos, Consumer<Outcome> then) {
         long id = machine * 1_000_000_000L + ++commands;
-        Bytes command = cluster.plan.workload.command().next(random);
+        Bytes command = source.next(random);
         Bytes sent = PaddedCommands.of(id, padding, command);
         long begun = begin();
         long sentAt = cluster.time.now();
         behaviour.submit(open, sent, Duration.ofNanos(timeoutNanos), sentAt).whenComplete((outcome, failure) -> {
             finish(() -> "command " + id, sentAt, outcome);
             if (outcome instanceof Outcome.Reply reply) {
-                replied(id, begun, reply.bytes());
+                replied(id, begun, command, reply.bytes());
             } else if (outcome instanceof Outcome.Refused refused) {
                 invariants.clients.refused(id);
                 if (refused.code().startsWith("SESSION")) {
@@ -446,7 +449,7 @@ public final class SimulatedClient {
         }
     }
 
-    private void replied(long id, long begun, Bytes reply) {
+    private void replied(long id, long begun, Bytes command, Bytes reply) {
         try {
             ByteReader in = new ByteReader(reply);
             CommandPosition position = new CommandPosition(in.u64(), in.u32());
@@ -460,6 +463,7 @@ public final class SimulatedClient {
                         "command " + id + " got " + result + " from " + position + ", where the result was "
                                 + executed);
             }
+            source.replied(command, result);
         } catch (MalformedException e) {
             invariants.checks.violated("reply-well-formed", "command " + id + ": " + reply);
         }

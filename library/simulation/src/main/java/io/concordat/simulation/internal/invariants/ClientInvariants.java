@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -346,5 +347,10 @@ public final class ClientInvariants {
                 "events-in-order",
                 () -> "session " + session + " receives event " + number + " = " + event + " after " + before + ", of "
                         + all.size() + " emitted");
+    }
+
+    /** Empty unless the workload is typed. */
+    public SortedMap<String, SortedMap<String, Long>> replyKinds() {
+        return model instanceof TypedModel<?, ?> typed ? typed.kinds().byRequest() : new TreeMap<>();
     }
 }

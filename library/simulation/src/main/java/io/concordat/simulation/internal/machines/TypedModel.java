@@ -10,37 +10,47 @@ import io.concordat.simulation.Workload.Model;
 import java.time.Instant;
 
 /** Decodes requests and replies for a {@link Check}. */
-public record TypedModel<Q, R>(Codec.Pair<Q, R> codec, Check<Q, R> check) implements Model {
+public record TypedModel<Q, R>(Codec.Pair<Q, R> codec, Check<Q, R> check, ReplyKinds kinds) implements Model {
     /** The whole reply of a typed machine that cannot decode a request. */
     public static final Bytes UNREADABLE = Bytes.fromHex("01");
 
+    public TypedModel(Codec.Pair<Q, R> codec, Check<Q, R> check) {
+        this(codec, check, new ReplyKinds());
+    }
+
+    private R counted(Bytes request, Bytes reply) {
+        R value = decoded(request, reply);
+        kinds.count(request(request), value);
+        return value;
+    }
+
     @Override
     public Bytes reply(long position, Bytes command, Bytes replied) {
-        check.reply(request(command), decoded(command, replied));
+        check.reply(request(command), counted(command, replied));
         return replied;
     }
 
     @Override
     public Bytes answer(long position, Bytes query, Bytes answered) {
-        check.answer(request(query), decoded(query, answered));
+        check.answer(request(query), counted(query, answered));
         return answered;
     }
 
     @Override
     public Bytes replyAt(long position, Bytes command, Bytes replied, long clusterNanos) {
-        check.replyAt(request(command), decoded(command, replied), clusterNanos);
+        check.replyAt(request(command), counted(command, replied), clusterNanos);
         return replied;
     }
 
     @Override
     public Bytes replyToCaller(String caller, long position, Bytes command, Bytes replied, long clusterNanos) {
-        check.replyToCaller(caller, request(command), decoded(command, replied), clusterNanos);
+        check.replyToCaller(caller, request(command), counted(command, replied), clusterNanos);
         return replied;
     }
 
     @Override
     public Bytes answerAt(long position, Bytes query, Bytes answered, long clusterNanos) {
-        check.answerAt(request(query), decoded(query, answered), clusterNanos);
+        check.answerAt(request(query), counted(query, answered), clusterNanos);
         return answered;
     }
 
@@ -77,7 +87,7 @@ public record TypedModel<Q, R>(Codec.Pair<Q, R> codec, Check<Q, R> check) implem
         }
     }
 
-    private Q request(Bytes bytes) {
+    public Q request(Bytes bytes) {
         try {
             return codec.requests().decode(bytes);
         } catch (MalformedException e) {

@@ -385,6 +385,9 @@ public final class ReplicaMonitor implements DiskImage.Listener {
             replication().viewReached(change.term());
             byzantine.count(leader, ByzantineCounts.DEPOSED);
         }
+        if (change.leader() != leader && correct()) {
+            byzantine.count(change.leader(), ByzantineCounts.LED);
+        }
         leader = change.leader();
         term = change.term();
         if (tracer.on()) {

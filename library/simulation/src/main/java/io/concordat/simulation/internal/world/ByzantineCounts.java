@@ -6,12 +6,13 @@ import java.util.TreeMap;
 
 /** Counts Byzantine behaviours and the reactions of correct replicas while seeds run. */
 public final class ByzantineCounts {
-    static final Counts ZERO = new Counts(0, 0, 0, 0, 0);
-    static final Counts DEVIATED = new Counts(1, 0, 0, 0, 0);
-    public static final Counts REFUSED = new Counts(0, 1, 0, 0, 0);
-    public static final Counts CONTRADICTION = new Counts(0, 0, 1, 0, 0);
-    public static final Counts DEPOSED = new Counts(0, 0, 0, 1, 0);
-    static final Counts EXECUTED = new Counts(0, 0, 0, 0, 1);
+    static final Counts ZERO = new Counts(0, 0, 0, 0, 0, 0);
+    static final Counts DEVIATED = new Counts(1, 0, 0, 0, 0, 0);
+    public static final Counts REFUSED = new Counts(0, 1, 0, 0, 0, 0);
+    public static final Counts CONTRADICTION = new Counts(0, 0, 1, 0, 0, 0);
+    public static final Counts DEPOSED = new Counts(0, 0, 0, 1, 0, 0);
+    public static final Counts LED = new Counts(0, 0, 0, 0, 0, 1);
+    static final Counts EXECUTED = new Counts(0, 0, 0, 0, 1, 0);
 
     public final TreeMap<String, Counts> byBehaviour = new TreeMap<>();
     public final TreeMap<String, TreeMap<String, Long>> changedFields = new TreeMap<>();
@@ -36,6 +37,7 @@ public final class ByzantineCounts {
                 one.refused() + other.refused(),
                 one.contradictions() + other.contradictions(),
                 one.deposed() + other.deposed(),
-                one.executed() + other.executed());
+                one.executed() + other.executed(),
+                one.led() + other.led());
     }
 }
