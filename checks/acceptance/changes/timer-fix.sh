@@ -2,8 +2,8 @@
 # Shows: the tutorial's members get the fix for a throwing timer one by one, under load and with one kill -9, and every acknowledged result stands
 # Scale: 1
 #
-# It follows "Deploy a bug fix" in docs/use/machine-failures.md. The timer that is held up adds a job. If a member ran it at an earlier
-# place in the log, the jobs of the load would get other numbers than their client was told.
+# It follows "Deploy a bug fix" in docs/use/machine-failures.md. One timer throws until the fix, and another adds a job. If a member
+# let the first succeed at an earlier place in the log, its state would differ.
 #   [PROTOCOL=pbft] checks/acceptance/run timer-fix
 . "$(dirname "$0")/../lib/lib.sh"
 . "$ROOT/checks/acceptance/lib/changes.sh"
@@ -53,7 +53,7 @@ client deadline 1 0
 compile_driver changes.JobLoad
 start_program load "$STATE/load" 256m "$DIR"
 soon grep -q ^added "$STATE/load.out" || exit 1
-STUCK='.failedCalls > 0 and .timersOverdueMillis > 0'
+STUCK='.failedCalls > 0 and (tostring | contains("timer-failed"))'
 expect "the members are ready, and report the timer" soon all_report "$STUCK"
 
 LEADER=$(jq -s 'map(select(.group == "jobs"))[0].leader' "$STATE/status")
@@ -65,12 +65,14 @@ for node in "$LEADER" $(printf '%s\n' "${NODES[@]}" | grep -vx "$LEADER"); do
   signal=TERM
 done
 expect "the fix is activated" activate
-expect "no timer is overdue, and no state has differed" soon all_report '.timersOverdueMillis == null and .differedAt == null'
+# The timer's next attempt comes after a pause that has doubled with each failure.
+fixed() { for _ in 1 2 3 4 5 6; do soon all_report "$1" && return; done; return 1; }
+expect "no timer fails, and no state has differed" fixed '(tostring | contains("timer-failed") | not) and .differedAt == null'
 
 touch "$DIR/over"
 expect "every command of the load is answered" wait "${PIDS[load]}"
 unset 'PIDS[load]'
 expect "every acknowledged job is there once, with its number" cmp <(load_jobs added) <(load_jobs taken)
-expect "the timer that was held up has run once" test "$(grep -c '^taken .* alert: backup$' "$STATE/load.out")" = 1
+expect "the other timer has run once" test "$(grep -c '^taken .* alert: backup$' "$STATE/load.out")" = 1
 expect "no replay has given another state" test -z "$(grep -l 'gives another state\|HAVE DIVERGED' "$STATE"/fixed-*)"
 finish "{\"acknowledged\":$(load_jobs added | wc -l)}"
