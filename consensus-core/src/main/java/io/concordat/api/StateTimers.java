@@ -28,9 +28,8 @@ public final class StateTimers {
             WatchedState.report(
                     timers.queue,
                     new Mistake(
-                            "A timer of '" + name
-                                    + "' has a negative deadline, probably because a sum has overflowed, and would run at"
-                                    + " once. Use Timers.after, which takes any Duration.",
+                            "A timer of '" + name + "' has a negative deadline, and would run at once."
+                                    + " Probably a sum has overflowed. Use Timers.after, which takes any Duration.",
                             false));
         }
         timers.set(Bytes.utf8(key), deadlineNanos);
