@@ -9,12 +9,17 @@ import org.jspecify.annotations.Nullable;
  * travels with the thread, because the user's code calls codecs wherever it likes, and knows nothing of revisions.
  *
  * @param irregular is told what is irregular about bytes that another version of the library may have read otherwise
+ * @param warnings gets what a later revision would refuse
  */
-public record OldRevisionCall(int revision, Consumer<String> irregular) {
+public record OldRevisionCall(int revision, Consumer<String> irregular, Consumer<String> warnings) {
     /** From the next engine revision on, irregular bytes are refused. */
     public static final int LAST_REVISION = Revisions.REGULAR_RECORDS - 1;
 
     private static final ThreadLocal<@Nullable OldRevisionCall> CURRENT = new ThreadLocal<>();
+
+    public OldRevisionCall(int revision, Consumer<String> irregular) {
+        this(revision, irregular, warning -> {});
+    }
 
     /** Whether the current thread works for a log of an engine revision before {@code first}. */
     public static boolean isBefore(int first) {

@@ -9,5 +9,5 @@ import java.lang.annotation.Target;
 /** In a key of {@link RecordKeyCodec}, greater values of this component come first. */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.RECORD_COMPONENT)
+@Target({ElementType.RECORD_COMPONENT, ElementType.FIELD})
 public @interface Descending {}

@@ -25,10 +25,7 @@ final class KeyDescription {
     private void add(Class<?> type, String path, boolean descending) {
         if (type.isRecord()) {
             for (RecordComponent each : type.getRecordComponents()) {
-                add(
-                        each.getType(),
-                        path + "." + each.getName(),
-                        descending ^ each.isAnnotationPresent(Descending.class));
+                add(each.getType(), path + "." + each.getName(), descending ^ RecordLayout.isDescending(each));
             }
             return;
         }

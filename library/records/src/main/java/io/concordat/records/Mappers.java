@@ -34,6 +34,7 @@ final class Mappers {
     static ObjectMapper forRegularInput(Class<?> root, MachineVersion version) {
         return builder(root, Form.PLAIN, version, true)
                 .addModule(Conversions.module())
+                .addModule(KotlinDefaults.module())
                 .build();
     }
 

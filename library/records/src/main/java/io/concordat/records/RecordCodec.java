@@ -7,6 +7,7 @@ import io.concordat.api.Codec;
 import io.concordat.api.internal.OldRevisionCall;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.records.internal.cbor.CborInput;
 import io.concordat.records.internal.quick.QuickCodec;
 import io.concordat.records.internal.version.MachineVersion;
@@ -77,16 +78,27 @@ public final class RecordCodec<T> implements Codec<T> {
     private final FormatDescription format;
     private final Map<Form, ObjectWriter> writers = new ConcurrentHashMap<>();
     private final MachineVersion version;
+    private final boolean hasMarkedFields;
+    /** For the logs in which Kotlin's {@link Since} had no effect. Null if that changes nothing. */
+    private final @Nullable RecordCodec<T> ignoringFields;
+
     private final Map<String, RecordCodec<T>> byVersion = new ConcurrentHashMap<>();
 
     /** {@code declared} is {@code type} with its type arguments, and {@code owner} gives the class loader. */
     private RecordCodec(
             Class<T> type, Type declared, Class<?> owner, MachineVersion version, @Nullable RecordCodec<T> newest) {
         ObjectMapper mapper = Mappers.create(owner, Form.PLAIN, version);
-        if (version.name() == null) {
+        if (newest == null) {
             // An earlier version has only parts of this type, and may see a sealed interface without cases.
-            new TypeCheck(mapper).check(mapper.constructType(declared), type.getSimpleName());
+            TypeCheck check = new TypeCheck(mapper);
+            check.check(mapper.constructType(declared), type.getSimpleName());
+            this.hasMarkedFields = check.hasMarkedFields();
+        } else {
+            this.hasMarkedFields = newest.hasMarkedFields && version.readsFields();
         }
+        this.ignoringFields = newest != null && hasMarkedFields
+                ? new RecordCodec<>(type, declared, owner, new MachineVersion(version.name(), false), newest)
+                : null;
         this.version = version;
         this.type = type;
         this.declared = declared;
@@ -160,6 +172,9 @@ public final class RecordCodec<T> implements Codec<T> {
         if (value == null) {
             throw new IllegalArgumentException("null cannot be encoded as a " + type.getSimpleName());
         }
+        if (ignoringFields != null && OldRevisionCall.isBefore(Revisions.KOTLIN_RECORDS)) {
+            return ignoringFields.encode(value);
+        }
         Bytes bytes = quick.encode(value);
         if (bytes == null) {
             bytes = narrow.encode(value);
@@ -212,6 +227,9 @@ public final class RecordCodec<T> implements Codec<T> {
     /** The shortcut skips nothing: it leaves such bytes to Jackson. */
     @SuppressWarnings("unchecked") // Class.cast would refuse the box of a primitive type.
     private T read(Bytes bytes, @Nullable Skips skips) throws MalformedException {
+        if (ignoringFields != null && OldRevisionCall.isBefore(Revisions.KOTLIN_RECORDS)) {
+            return ignoringFields.read(bytes, skips);
+        }
         CborInput in = new CborInput(bytes);
         Object value = quick.decode(in);
         if (value != null && in.hadEmptyText()) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.MalformedException;
+import io.concordat.records.internal.version.MachineVersion;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
@@ -25,17 +26,23 @@ final class RecordLayout implements KeyLayout {
         List<Class<?>> enclosing = new ArrayList<>(outer);
         enclosing.add(type);
         for (RecordComponent each : type.getRecordComponents()) {
-            Field field = type.getDeclaredField(each.getName());
+            Field field = MachineVersion.fieldOf(each);
             // Jackson must make this call: users open their packages to its module, not to this one.
             ClassUtil.checkAndFixAccess(field, true);
             String name = path + "." + each.getName();
-            int mask = each.isAnnotationPresent(Descending.class) ? 0xff : 0;
+            int mask = isDescending(each) ? 0xff : 0;
             components.add(new Component(name, field, of(each.getType(), name, enclosing), mask));
         }
         this.constructor = type.getDeclaredConstructor(Arrays.stream(type.getRecordComponents())
                 .map(RecordComponent::getType)
                 .toArray(Class<?>[]::new));
         ClassUtil.checkAndFixAccess(constructor, true);
+    }
+
+    /** Kotlin marks only the field. In older classes only the component has the mark, and their keys are stored. */
+    static boolean isDescending(RecordComponent component) {
+        return component.isAnnotationPresent(Descending.class)
+                || MachineVersion.fieldOf(component).isAnnotationPresent(Descending.class);
     }
 
     /** The layout of any supported type. Throws {@link IllegalArgumentException} with the path of another one. */

@@ -20,6 +20,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
+import io.concordat.records.internal.version.MachineVersion;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
@@ -45,6 +46,15 @@ final class TypeCheck {
         this.mapper = mapper;
         this.context = ((DefaultDeserializationContext) mapper.getDeserializationContext())
                 .createDummyInstance(mapper.getDeserializationConfig());
+    }
+
+    /** Whether a component of the checked types has {@link Since} only on its field. */
+    boolean hasMarkedFields() {
+        return seen.stream()
+                .filter(JavaType::isRecordType)
+                .flatMap(type -> Arrays.stream(type.getRawClass().getRecordComponents()))
+                .anyMatch(each -> !each.isAnnotationPresent(Since.class)
+                        && MachineVersion.fieldOf(each).isAnnotationPresent(Since.class));
     }
 
     /** Visits all parts before it asks Jackson about them, so that the innermost faulty part is named. */

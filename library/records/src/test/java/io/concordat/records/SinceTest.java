@@ -17,6 +17,7 @@ import io.concordat.api.TypedStateMachine;
 import io.concordat.api.internal.OldRevisionCall;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,7 +105,10 @@ class SinceTest {
     @Test
     void versionOneAnswersExactlyAsTheOldProgram() {
         assertThat(servedByBoth()).isEqualTo(1);
-        assertThat(new OldRevisionCall(9, what -> {}).run(this::servedByBoth)).isEqualTo(3);
+        List<String> warnings = new ArrayList<>();
+        assertThat(new OldRevisionCall(9, what -> {}, warnings::add).run(this::servedByBoth))
+                .isEqualTo(3);
+        assertThat(warnings).isNotEmpty().allMatch(each -> each.contains("lacks the component"));
     }
 
     private Long servedByBoth() {

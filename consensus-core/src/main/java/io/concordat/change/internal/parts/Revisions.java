@@ -79,6 +79,8 @@ public final class Revisions {
     public static final int REFUSED_MISUSE = 10;
     /** A request is malformed if the machine would skip a value of it, or if it has a float for a big number. */
     public static final int WHOLE_REQUESTS = 10;
+    /** Kotlin's default values, and its {@code @Since} on a component, take effect. */
+    public static final int KOTLIN_RECORDS = 10;
     /** The state copies the arrays that a machine puts into it. */
     public static final int COPIED_ARRAYS = 10;
     /** An idle group with a timer records its time at least once a minute. */

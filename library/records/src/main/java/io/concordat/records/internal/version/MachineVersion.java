@@ -2,6 +2,8 @@ package io.concordat.records.internal.version;
 
 import io.concordat.records.Since;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.RecordComponent;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -12,16 +14,31 @@ import org.jspecify.annotations.Nullable;
  * Decides which parts that are marked with {@link Since} a codec has.
  *
  * @param name null for a codec that has all of them
+ * @param readsFields whether the mark of a component counts if it is only on its field, where Kotlin puts it
  */
-public record MachineVersion(@Nullable String name) {
+public record MachineVersion(@Nullable String name, boolean readsFields) {
     public static final MachineVersion NEWEST = new MachineVersion(null);
 
     private static final String BETWEEN_DIGITS_AND_OTHERS = "(?<=\\d)(?=\\D)|(?<=\\D)(?=\\d)";
     private static final Comparator<String> PARTS = (a, b) ->
             a.matches("\\d+") && b.matches("\\d+") ? new BigInteger(a).compareTo(new BigInteger(b)) : a.compareTo(b);
 
+    public MachineVersion(@Nullable String name) {
+        this(name, true);
+    }
+
+    /** Java puts a mark on both, and Kotlin only on the field. */
+    public static Field fieldOf(RecordComponent component) {
+        try {
+            return component.getDeclaringRecord().getDeclaredField(component.getName());
+        } catch (NoSuchFieldException e) {
+            throw new IllegalStateException("every component has a field", e);
+        }
+    }
+
     public boolean lacks(AnnotatedElement part) {
-        Since since = part.getAnnotation(Since.class);
+        AnnotatedElement marked = readsFields && part instanceof RecordComponent component ? fieldOf(component) : part;
+        Since since = marked.getAnnotation(Since.class);
         return name != null && since != null && Arrays.compare(parts(name), parts(since.value()), PARTS) < 0;
     }
 
