@@ -11,7 +11,7 @@ compile_driver changes.IndexFill
 DIR="$WORK/c"
 PROTOCOL=${PROTOCOL:-raft}
 JOBS=${JOBS:-200000}
-HEAP=$((1 + JOBS / 150000))
+HEAP=$((2 + JOBS / 400000))
 if [ "$PROTOCOL" = pbft ]; then NODES=(1 2 3 4); else NODES=(1 2 3); fi
 
 start() { start_program "$1" "$STATE/node-$1$2" "${HEAP}g" member "$DIR/node-$1"; }
@@ -23,7 +23,7 @@ queue_reports() {
 }
 
 "$CONCORDAT" init "$DIR" --protocol "$PROTOCOL" --base-port "$(free_base_port)" --group jobs --set "jvm.heap=${HEAP}GiB" \
-  --set "limits.state-bytes=$((JOBS / 500 + 10))MiB" > /dev/null || exit 1
+  --set "limits.state-bytes=$((JOBS / 700 + 10))MiB" > /dev/null || exit 1
 for node in "${NODES[@]}"; do start "$node" ""; done
 soon queue_reports true || exit 1
 start_program load "$STATE/load" 256m load "$DIR" "$JOBS"

@@ -53,9 +53,9 @@ public final class SortedStateMap<K, V> {
         Schema.declare(new Schema.Part("map", name, this.state, keys, values));
         this.rows = new MapRows<>(this.state, name, keys, this.values);
         this.parent = state;
-        Schema schema = Schema.of(state);
+        Schema schema = Schema.of(this.state);
         this.indexes = schema == null ? new MapIndexes() : schema.shared(MapIndexes.class, this.state, MapIndexes::new);
-        if (state instanceof WatchedState) {
+        if (this.state instanceof WatchedState) {
             // This version may have dropped the last index.
             IndexScopes unused = indexScopes();
         }
@@ -89,7 +89,7 @@ public final class SortedStateMap<K, V> {
     }
 
     private <I> Index<I, V> add(StoredIndex.Definition<I, V> definition) {
-        Schema.requireOpening(parent, "the index '" + definition.name() + "'");
+        Schema.requireOpening(state, "the index '" + definition.name() + "'");
         Schema schema = Schema.opening();
         StoredIndex<I, V> index = new StoredIndex<>(rows, definition, indexScopes(), schema);
         indexes.add(index);

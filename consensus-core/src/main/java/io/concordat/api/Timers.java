@@ -34,7 +34,7 @@ public final class Timers<K> {
      * @param callback gets the key, whose timer is removed by then. It may change the state, and set timers
      */
     public Timers(KeyedState state, String name, Codec<K> keys, BiConsumer<K, Expiry> callback) {
-        Schema.requireOpening(state, "the timers '" + name + "'");
+        Schema.requireOpening(TimerQueue.scopeOf(state, name), "the timers '" + name + "'");
         this.name = name;
         this.keys = Objects.requireNonNull(keys, "keys");
         this.set = new DueTimers<>(state, name, keys, Objects.requireNonNull(callback, "callback"));

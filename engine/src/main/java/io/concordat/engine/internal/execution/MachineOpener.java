@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ final class MachineOpener {
     private Schema schema = new Schema();
     private List<Schema.Driven> duties = List.of();
     private MapNames maps = new MapNames();
+    private Consumer<Schema> onOpened = opened -> {};
     private long writes;
     private boolean skipping;
     private long mostWrites;
@@ -69,6 +71,13 @@ final class MachineOpener {
             }
         }
         return used;
+    }
+
+    /** Its machines are those that write the store, unlike that of a trial. */
+    void runsStore() {
+        if (store != null) {
+            onOpened = store::belongsTo;
+        }
     }
 
     /** Throws {@link MachineFailure}, and then leaves the state unchanged. */
@@ -128,6 +137,7 @@ final class MachineOpener {
             }
             maps = made;
             schema = parts;
+            onOpened.accept(parts);
             duties = parts.duties();
         } catch (MachineFailure e) {
             state.revertTo(before);
@@ -166,14 +176,26 @@ final class MachineOpener {
         }
     }
 
-    /** That of {@code machine}, which was opened last. Throws {@link MachineFailure}. */
-    MachineSchema schema(StateMachine machine) {
-        return calls.reading("open", () -> {
-            if (schema.wirings.stream().anyMatch(timers -> !timers.asked)) {
-                ask(machine);
-            }
-            return new MachineSchema(schema, this::describe);
-        });
+    /**
+     * That of {@code machine}, which was opened last. Null if one of its methods throws: its own calls report that, and
+     * a fix must be able to replace it.
+     *
+     * @param undoes whether the engine can undo its calls
+     */
+    @Nullable
+    MachineSchema schema(StateMachine machine, BooleanSupplier undoes) {
+        boolean losesCallbacks = duties.stream().anyMatch(each -> each.duty().hasCallbacks()) && !undoes.getAsBoolean();
+        try {
+            return calls.reading("open", () -> {
+                if (schema.wirings.stream().anyMatch(timers -> !timers.asked)) {
+                    ask(machine);
+                }
+                return new MachineSchema(schema, this::describe, losesCallbacks);
+            });
+        } catch (MachineFailure e) {
+            e.rethrowIfLocal();
+            return null;
+        }
     }
 
     private void ask(StateMachine machine) {
@@ -214,19 +236,6 @@ final class MachineOpener {
     /** Those of the machine that was opened last. All machines of one version have them in the same order. */
     List<Schema.Driven> duties() {
         return duties;
-    }
-
-    /** Throws {@link MachineFailure} if the machine that was opened last has timers whose failure cannot be undone. */
-    void checkTimers(BooleanSupplier undoes) {
-        if (duties.stream().anyMatch(each -> each.duty().hasCallbacks()) && !undoes.getAsBoolean()) {
-            throw new MachineFailure(
-                    calls.group(),
-                    "open",
-                    new IllegalStateException(
-                            "a callback of Timers that throws must be undone, but this machine overrides"
-                                    + " freeze(), or has a store"
-                                    + " that cannot undo. Keep all its data in keyed state, or use StateTimers"));
-        }
     }
 
     /** Only between batches, because freezing can reshape the tree. Buckets are left out: they count by scanning. */

@@ -108,13 +108,22 @@ public record MachineSource(Supplier<StateMachine> machines, MachineCalls calls,
      * Opens a machine that is thrown away, and that reads {@code store} while the group's machine may write it. Throws
      * {@link MachineFailure}.
      */
-    public MachineSchema tryOpen(FrozenState keyed, StoreState store, int revision, EpochRules rules) {
+    public @Nullable MachineSchema tryOpen(FrozenState keyed, StoreState store, int revision, EpochRules rules) {
         MachineOpener opener = new MachineOpener(this, new MerkleState(keyed), store);
         StateMachine machine = opener.open(create(), true);
         opener.checkRevision(revision);
         opener.checkSuccessor();
-        opener.checkTimers(rules::undoesStores);
-        return opener.schema(machine);
+        return opener.schema(machine, rules::undoesStores);
+    }
+
+    /** Throws {@link MachineFailure} unless a new group may begin with the machine that was {@code opened}. */
+    public void admit(@Nullable MachineSchema opened) {
+        calls.reading("open", () -> {
+            if (opened != null) {
+                opened.admit();
+            }
+            return true;
+        });
     }
 
     StateMachine create() {

@@ -255,7 +255,7 @@ final class MachineTrial {
 
     private void begin(GroupDefinition group, MachineSource machines) {
         GroupMachine opened = GroupMachine.empty(setup.terms(ReplicaStart.context(setup, group.id())), machines);
-        opened.schema().admit();
+        machines.admit(opened.schema());
         // A single object would keep the effect in its fields, and only at the members that were asked.
         if (!machines.isOneObject()) {
             opened.tryFloor(next.floorOf(group), null);
@@ -280,7 +280,7 @@ final class MachineTrial {
             // A store has one working state, so a second machine is opened only on one that can refuse its writes.
             StoreState keyed = StoreState.of(store);
             if (keyed != null && changed && !machines.isOneObject()) {
-                AtomicReference<MachineSchema> schema = new AtomicReference<>();
+                AtomicReference<@Nullable MachineSchema> schema = new AtomicReference<>();
                 keyed.reading(
                         stored,
                         () -> schema.set(machines.tryOpen(frozen.view(), keyed, next.revision(), setup.rules())));

@@ -14,9 +14,11 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Page;
 import io.concordat.api.SortedStateMap;
 import io.concordat.api.StateMap;
+import io.concordat.api.Timers;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.ScriptedGroup.Home;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -251,6 +253,43 @@ class IndexTest {
         group.run(command ->
                 StateMap.sorted(state, "rows", KeyCodec.LONG, Codec.UTF8).put(1L, "9"));
         assertThat(group.ask(command -> index.get(9L))).isEqualTo("9");
+    }
+
+    @Test
+    void aMapThatACommandMakesDirectlyOnTheStoreDoesNotBypassIt() {
+        ScriptedGroup group = new ScriptedGroup(Home.DISK, indexed(NUMBER));
+        group.settle();
+        group.run(command -> StateMap.sorted(group.store.state(), "rows", KeyCodec.LONG, Codec.UTF8)
+                .put(1L, "9"));
+        assertThat(group.ask(command -> index.get(9L))).isEqualTo("9");
+    }
+
+    /** Stored states have these bytes, so they never change. */
+    @Test
+    void itsEntriesAndThoseOfTimersKeepTheirLayout() {
+        List<Timers<Long>> timers = new ArrayList<>();
+        ScriptedGroup group = new ScriptedGroup(
+                Home.HEAP,
+                indexed(NUMBER)
+                        .andThen(opened -> timers.add(
+                                new Timers<>(opened, "t", KeyCodec.LONG, (key, at) -> Long.valueOf("no number")))));
+        group.run(command -> {
+            map.put(1L, "9");
+            timers.get(0).after(2L, Duration.ZERO, command);
+        });
+        group.pass(Duration.ofSeconds(1));
+
+        List<String> entries = new ArrayList<>();
+        group.run(
+                command -> state.scan(KeyRange.all(), (key, value) -> entries.add(key.toHex() + " " + value.toHex())));
+        assertThat(entries)
+                .containsExactly(
+                        "04726f77738000000000000001 39",
+                        "806904726f777307627956616c756580000000000000098000000000000001 8000000000000001",
+                        "806a23696e64657804726f777307627956616c7565 020000000131000000000000000000000000000000000000",
+                        "8174668000000000000002 0000000000000001",
+                        "81746b8000000000000002 8000000077359400",
+                        "81747480000000773594008000000000000002 ");
     }
 
     @Test

@@ -34,7 +34,7 @@ final class ScriptedGroup {
     Duration now = Duration.ZERO;
 
     private final EpochStart epoch;
-    private final FaultyKeyedStore store;
+    final FaultyKeyedStore store;
     private final StoreCheckpoints checkpoints = new StoreCheckpoints(TestGroup.CONTEXT.cluster(), 3, 1);
     private final TestClient client = TestGroup.client("a");
     private LogEntry last = LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS);

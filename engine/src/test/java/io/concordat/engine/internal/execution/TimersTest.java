@@ -187,7 +187,7 @@ class TimersTest {
     }
 
     @Test
-    void aMachineThatCannotUndoIsRefused() {
+    void aMachineThatCannotUndoOpensButIsNotAdmitted() {
         StateMachine own = new StateMachine() {
             @Override
             public void open(KeyedState opened) {
@@ -209,8 +209,10 @@ class TimersTest {
                 return Bytes.EMPTY;
             }
         };
-        assertThatThrownBy(() -> GroupMachine.empty(
-                        OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), () -> own))
+        GroupMachine restarted = GroupMachine.empty(
+                OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, EpochStart.PLAIN), () -> own);
+
+        assertThatThrownBy(restarted.schema()::admit)
                 .hasMessageContaining("a callback of Timers that throws must be undone");
     }
 }

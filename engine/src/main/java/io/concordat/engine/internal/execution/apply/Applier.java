@@ -496,9 +496,9 @@ public final class Applier {
         });
     }
 
-    /** As {@link GroupMachine#runningSchema}. Only in the callback of {@link #freezeAt}. */
+    /** As {@link GroupMachine#schema}. Only in the callback of {@link #freezeAt}. */
     public @Nullable MachineSchema schema() {
-        return machine().runningSchema();
+        return machine().schema();
     }
 
     /** As {@link #freezeAt}, for a checkpoint. */

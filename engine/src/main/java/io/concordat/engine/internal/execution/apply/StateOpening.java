@@ -54,7 +54,7 @@ record StateOpening(
     /** A group that begins with its cluster has had no trial. An old cluster's member may only have been wiped. */
     void admit(GroupMachine opened) {
         if (epoch.setup().epoch().revision() >= Revisions.REFUSED_MISUSE) {
-            opened.admit();
+            new MachineSource(epoch.group().machines(), calls, false).admit(opened.schema());
         }
     }
 

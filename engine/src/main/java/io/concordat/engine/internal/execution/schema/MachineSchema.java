@@ -35,7 +35,7 @@ public final class MachineSchema {
     private final Set<String> mistakes = new LinkedHashSet<>();
 
     /** It calls the machine's codecs. Its {@code nextDeadline} must have been called. */
-    public MachineSchema(Schema declared, Function<Schema.Part, StoredPart> described) {
+    public MachineSchema(Schema declared, Function<Schema.Part, StoredPart> described, boolean cannotUndoTimers) {
         this.abandoned = Set.copyOf(declared.abandoned);
         this.converted = Set.copyOf(declared.converted);
         declared.parts.stream().map(described).distinct().forEach(part -> {
@@ -52,6 +52,11 @@ public final class MachineSchema {
                 checkJdkData("a request", codecs.requests().describeFormat());
                 checkJdkData("a reply", codecs.replies().describeFormat());
             }
+        }
+        if (cannotUndoTimers) {
+            mistakes.add("a callback of Timers that throws must be undone, but this machine overrides"
+                    + " freeze(), or has a store that cannot undo: keep all its data in keyed state, or"
+                    + " use StateTimers");
         }
         declared.wirings.stream()
                 .filter(timers -> !timers.asked)

@@ -4,9 +4,11 @@ import io.concordat.api.Codec;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.internal.Mistake;
+import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.ScopedView.ScopedState;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A part of a store that a machine has got outside {@code open}. A restarted member may get the same part in {@code
@@ -28,6 +30,11 @@ final class StoreScope extends ScopedState implements WatchedState {
     @Override
     public void misused(Mistake mistake) {
         store.misused(mistake);
+    }
+
+    @Override
+    public @Nullable Schema schema() {
+        return store.schema();
     }
 
     /** Formats are checked only in {@code open}. */

@@ -8,6 +8,7 @@ import io.concordat.api.KeyedStore;
 import io.concordat.api.View;
 import io.concordat.api.internal.BatchedState;
 import io.concordat.api.internal.Mistake;
+import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.ScopedView.ScopedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.machine.internal.MoveTarget;
@@ -42,6 +43,7 @@ public final class StoreState implements BatchedState, MoveTarget {
     private volatile Runnable writeCheck = this::refuseWithoutNode;
     private volatile BooleanSupplier inCall = () -> false;
     private volatile BooleanSupplier helpsCall = () -> false;
+    private volatile @Nullable Schema schema;
     private volatile Consumer<Mistake> onMisuse = mistake -> {};
     /** Whether the present batch has written on a helper thread. */
     private boolean helped;
@@ -105,6 +107,16 @@ public final class StoreState implements BatchedState, MoveTarget {
     /** {@code handler} gets the mistakes of the maps in this store, and throws to fail the running call. */
     public void reportMisuseTo(Consumer<Mistake> handler) {
         onMisuse = handler;
+    }
+
+    /** The maps that a command makes on this store share the indexes of that schema. */
+    public void belongsTo(Schema running) {
+        schema = running;
+    }
+
+    @Nullable
+    Schema schema() {
+        return schema;
     }
 
     void misused(Mistake mistake) {
