@@ -15,7 +15,7 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /** Keeps a fixed number of commands outstanding: each reply sends the next command. */
-final class ClosedLoop implements RunningLoad {
+public final class ClosedLoop implements RunningLoad {
     /** Threads outlive a turn, as those of a server outlive a request. */
     private static final ExecutorService THREADS = Executors.newCachedThreadPool();
 
@@ -37,12 +37,12 @@ final class ClosedLoop implements RunningLoad {
     }
 
     /** Begins one operation, and may block until it is complete. */
-    interface Call {
+    public interface Call {
         Future<?> begin(int thread) throws Exception;
     }
 
     /** Each thread keeps {@code window} calls outstanding, and waits for the oldest one. */
-    static ClosedLoop ofThreads(int threads, int window, Call call) {
+    public static ClosedLoop ofThreads(int threads, int window, Call call) {
         ClosedLoop loop = new ClosedLoop(threads);
         IntStream.range(0, threads).forEach(thread -> THREADS.execute(() -> loop.repeat(call, thread, window)));
         return loop;

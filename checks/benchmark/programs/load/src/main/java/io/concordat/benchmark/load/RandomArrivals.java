@@ -15,7 +15,7 @@ import org.HdrHistogram.Recorder;
  * Calls that arrive independently, as those of a service's users do (a Poisson process). A latency counts from the time
  * at which the call was due, so a stall also counts for the calls that it has kept from being sent.
  */
-final class RandomArrivals implements RunningLoad {
+public final class RandomArrivals implements RunningLoad {
     private final Recorder micros = new Recorder(3);
     private final AtomicInteger failed = new AtomicInteger();
     private final AtomicInteger begun = new AtomicInteger();
@@ -27,7 +27,7 @@ final class RandomArrivals implements RunningLoad {
         sender = new Thread(() -> send(perSecond, call), "arrivals");
     }
 
-    static RandomArrivals start(int perSecond, Callable<CompletableFuture<?>> call) {
+    public static RandomArrivals start(int perSecond, Callable<CompletableFuture<?>> call) {
         RandomArrivals arrivals = new RandomArrivals(perSecond, call);
         arrivals.sender.start();
         return arrivals;

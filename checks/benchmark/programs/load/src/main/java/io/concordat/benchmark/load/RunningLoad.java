@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
 /** The load of one turn. */
-interface RunningLoad {
+public interface RunningLoad {
     Duration LONGEST_DRAIN = Duration.ofSeconds(30);
 
     /** The latencies of the commands that have succeeded since the last call, in microseconds. */

@@ -387,7 +387,7 @@ final class Launch {
         return words;
     }
 
-    private static String classPath(String module) throws IOException {
+    static String classPath(String module) throws IOException {
         Path target = Plan.path("programs").resolve(module).resolve("target");
         return target.resolve("classes")
                 + File.pathSeparator
