@@ -381,16 +381,22 @@ public final class ConfigKeys {
     public static ConfigKey named(String key) {
         ConfigKey found = ALL.get(key);
         if (found == null) {
-            throw ConfigRefused.usage("there is no configuration key '" + key + "'", "perhaps " + nearest(key));
+            throw unknown(key, "");
         }
         return found;
+    }
+
+    private static ConfigRefused unknown(String key, String where) {
+        return ConfigRefused.usage("there is no configuration key '" + key + "'" + where, "perhaps " + nearest(key));
     }
 
     /** Checks every key and value, and that each is allowed in {@code scope}. */
     public static void check(SortedMap<String, String> values, ConfigKey.Scope scope, String file) {
         values.forEach((name, value) -> {
-            ConfigKey key = named(name);
-            if (key.scope() != scope) {
+            ConfigKey key = ALL.get(name);
+            if (key == null) {
+                throw unknown(name, " in " + file);
+            } else if (key.scope() != scope) {
                 throw ConfigRefused.usage(
                         name + " does not belong in " + file,
                         "in " + key.scope().file());

@@ -8,14 +8,23 @@ import java.util.function.Supplier;
 /** A file, key or value that cannot be used; the message is for the person who wrote it. */
 public final class ConfigRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
+    private static final int LONGEST = 4_000;
+    private static final int KEPT = 150;
 
     private final ErrorCode code;
     private final String expected;
 
     public ConfigRefused(ErrorCode code, String message, String expected) {
-        super(message);
+        super(shortened(message));
         this.code = code;
         this.expected = expected;
+    }
+
+    /** A message quotes what it refuses, which may be most of a file. The cause stands at one of its ends. */
+    private static String shortened(String message) {
+        return message.length() <= LONGEST
+                ? message
+                : message.substring(0, KEPT) + " ... " + message.substring(message.length() - KEPT);
     }
 
     public static ConfigRefused usage(String message, String expected) {

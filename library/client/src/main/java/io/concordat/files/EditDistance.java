@@ -4,14 +4,18 @@ import java.util.Collection;
 
 /** Edits between two words (Levenshtein), to suggest the right word for a wrong one. */
 public final class EditDistance {
+    private static final int LONGEST_WORD = 100;
+
     private EditDistance() {}
 
     /** The first of {@code known} with the fewest edits. */
     public static String nearest(String word, Collection<String> known) {
+        // Whatever follows cannot change the answer by much, and a key in a file may have a megabyte.
+        String begin = word.substring(0, Math.min(word.length(), LONGEST_WORD));
         String best = "";
         int least = Integer.MAX_VALUE;
         for (String candidate : known) {
-            int distance = between(word, candidate);
+            int distance = between(begin, candidate);
             if (distance < least) {
                 least = distance;
                 best = candidate;

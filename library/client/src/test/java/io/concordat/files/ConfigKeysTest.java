@@ -112,4 +112,17 @@ class ConfigKeysTest {
                             ConfigRefused.class, e -> assertThat(e.expected()).contains("between 1 and 64"));
         }
     }
+
+    @Test
+    void aHugeKeyOrValueGetsAShortRefusalThatNamesTheFile() {
+        String huge = "9".repeat(500_000);
+
+        assertThatThrownBy(() -> ConfigKeys.check(new TreeMap<>(Map.of(huge, "1")), ConfigKey.Scope.NODE, "node.toml"))
+                .hasMessageMatching("there is no configuration key '9+ \\.\\.\\. 9+' in node.toml")
+                .message()
+                .hasSizeLessThan(400);
+        assertThatThrownBy(() -> ConfigKeys.named("jvm.heap").check(huge))
+                .message()
+                .hasSizeLessThan(400);
+    }
 }

@@ -14,6 +14,9 @@ public final class MachineCpu {
     /** A machine with a backlog keeps all its cores busy, so this much spare time shows that it has none. */
     private static final long SPARE_NANOS = 200_000_000;
 
+    /** A member that is still saturated after this time no longer suffers from its fault, but from a defect. */
+    private static final long LONGEST_BACKLOG_NANOS = 15_000_000_000L;
+
     /** Under a fault, work is paid for in slices. Otherwise a task would stay slow long after the fault has ended. */
     private static final long SLICE_NANOS = 20_000_000;
 
@@ -23,7 +26,7 @@ public final class MachineCpu {
     private Costs costs;
     private @Nullable Cores shared;
     private int slowdown = 1;
-    private long slowUntil;
+    private long slowedUntil = -LONGEST_BACKLOG_NANOS;
     private long slowUntilSpare;
     private long spare;
     private long idleCounted;
@@ -60,7 +63,10 @@ public final class MachineCpu {
 
     /** Whether it is slowed down, or was, and has not yet worked off its backlog. */
     public boolean isSlow() {
-        return slowdown > 1 || time.now() < slowUntil || countSpare() < slowUntilSpare;
+        long since = time.now() - slowedUntil;
+        return slowdown > 1
+                || since < AFTERMATH_NANOS
+                || (since < LONGEST_BACKLOG_NANOS && countSpare() < slowUntilSpare);
     }
 
     /** For how long it has had a core to spare. It has none while it shares the cores of others. */
@@ -73,7 +79,7 @@ public final class MachineCpu {
     /** All work takes {@code factor} times as long; 1 ends the fault. */
     public void slowDown(int factor) {
         if (slowdown > 1) {
-            slowUntil = time.now() + AFTERMATH_NANOS;
+            slowedUntil = time.now();
             slowUntilSpare = countSpare() + SPARE_NANOS;
         }
         slowdown = factor;

@@ -26,6 +26,7 @@ public final class ChangeFaults {
     private static final long MILLI = FaultContext.MILLI;
     private static final long[] PACES = {200, 700, 2_000};
     private static final double[] CRASH_CHANCES = {0, 0.3, 0.8};
+    private static final int STEPS_TO_PBFT = 5;
     private static final int SETTLING_STEPS = 20;
     private static final Duration LAST_TIMEOUT = Duration.ofSeconds(10);
 
@@ -45,6 +46,9 @@ public final class ChangeFaults {
 
     /** Limited, because a Byzantine voter can block new groups for ever. */
     private int attemptsToSpare = 5;
+
+    /** Three voters first need a learner and its promotion, so a switch is asked for again until it has happened. */
+    private int stepsToPbft;
 
     ChangeFaults(FaultContext context) {
         this.context = context;
@@ -180,8 +184,14 @@ public final class ChangeFaults {
             }
             return newest.groups().size() == 1 ? ChangeKind.ADD_GROUP : ofTenants.get(random.below(ofTenants.size()));
         }
+        if (stepsToPbft > 0 && !newest.roster().byzantine()) {
+            stepsToPbft--;
+            return ChangeKind.SWITCH_PROTOCOL;
+        }
         List<ChangeKind> kinds = !ofTenants.isEmpty() && random.chance(0.3) ? ofTenants : cluster.changes.kinds();
-        return kinds.get(random.below(kinds.size()));
+        ChangeKind kind = kinds.get(random.below(kinds.size()));
+        stepsToPbft = kind == ChangeKind.SWITCH_PROTOCOL && !newest.roster().byzantine() ? STEPS_TO_PBFT : 0;
+        return kind;
     }
 
     /** A change that was sent may still take effect. */

@@ -34,6 +34,16 @@ class MachineCpuTest {
     }
 
     @Test
+    void aMachineThatStaysSaturatedIsNotExcusedForEver() {
+        machine.slowDown(4);
+        machine.slowDown(1);
+        machine.spend(60_000_000_000L, () -> {});
+
+        assertThat(isSlowAfter(14)).isTrue();
+        assertThat(isSlowAfter(1)).isFalse();
+    }
+
+    @Test
     void sharingMakesNoMachineSlowerThanTheOthers() {
         machine.slowDown(4);
         machine.slowDown(1);
