@@ -18,6 +18,7 @@ import io.concordat.api.StateSchema;
 import io.concordat.api.StateTimers;
 import io.concordat.api.Timers;
 import io.concordat.api.Zone;
+import io.concordat.bytes.Bytes;
 import io.concordat.node.TestCluster;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordMachine;
@@ -152,6 +153,41 @@ class SchemaTest {
                 numbered,
                 "the timers 'leases' holds [key ",
                 numbered.andThen(declaring(schema -> schema.converts("leases"))));
+    }
+
+    @Test
+    void theKeyOfATimerCannotEvenGainAComponent() throws Exception {
+        Consumer<KeyedState> timers = state ->
+                new Timers<>(state, "seats", RecordCodec.of(Withdraw.class).asOf("1"), (key, at) -> {});
+        assertRefused(
+                timers,
+                state -> new Timers<>(state, "seats", RecordCodec.of(Withdraw.class), (key, at) -> {}),
+                "key without Withdraw.onlyIfCovered",
+                timers);
+    }
+
+    @Test
+    void aDeclarationCoversOnlyItsOwnScope() throws Exception {
+        Consumer<KeyedState> inB = state -> map("accounts", Account.class).accept(state.scoped(Bytes.utf8("b")));
+        Consumer<KeyedState> abandons = declaring(schema -> schema.abandons("accounts"));
+        assertRefused(
+                inB,
+                state -> abandons.accept(state.scoped(Bytes.utf8("a"))),
+                "does not create the map 'accounts'",
+                abandons);
+    }
+
+    @Test
+    void machinesThatAreHostedAsObjectsAreComparedToo(@TempDir Path home) {
+        StateMachine first = version("1", map("accounts", Account.class)).get();
+        StateMachine second = version("2", state -> {}).get();
+
+        assertThatThrownBy(() -> Concordat.node(home)
+                        .raft("one=127.0.0.1:1")
+                        .host("bank", first)
+                        .host("bank", second)
+                        .start())
+                .hasMessageContaining("does not create the map 'accounts'");
     }
 
     @Test

@@ -93,7 +93,7 @@ final class DueTimers<K> implements Duty {
     @Override
     public void run(Bytes key, Expiry now) {
         if (isDue(key, now)) {
-            cancel(key);
+            removeDue(key, now);
             try {
                 callback.accept(keys.decode(key), now);
             } catch (MalformedException e) {
@@ -103,12 +103,23 @@ final class DueTimers<K> implements Duty {
         }
     }
 
+    /** Timers that were adopted from the two older classes may have one key twice. */
+    private void removeDue(Bytes key, Expiry now) {
+        if (delays.deadline(key).orElse(Long.MAX_VALUE) <= now.clusterNanos()) {
+            delays.cancel(key);
+            delays.failures.remove(key);
+        } else {
+            dated.cancel(key);
+        }
+    }
+
     @Override
     public void failed(Bytes key, Expiry now) {
         EngineCall.of(now).hide();
         int failures = failuresOf(key);
         long pause = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << Math.min(failures, 16));
-        inClusterTime(key, now.clusterNanos() + pause);
+        removeDue(key, now);
+        delays.set(key, now.clusterNanos() + pause);
         delays.failures.put(key, new ByteWriter(Long.BYTES).u64(failures + 1).toBytes());
     }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The engine fills an index that a new version adds, in steps between the commands. It verifies the other indexes of
  * that version in the same way, because their functions may have changed. Until then, reading the index throws {@link
- * IndexUnavailableException}. A map with up to 1,000 rows is done before the first command.
+ * IndexUnavailableException}. A map with up to 1,000 rows and 1 MiB is done before the first command.
  *
  * @param <I> the key of the index
  * @param <V> the values of the map

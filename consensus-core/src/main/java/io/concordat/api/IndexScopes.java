@@ -7,7 +7,6 @@ import io.concordat.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
@@ -23,11 +22,12 @@ import java.util.function.BiConsumer;
  */
 final class IndexScopes implements Duty {
     private final KeyedState state;
-    private final Set<Bytes> declared = new TreeSet<>();
+    private final Set<Bytes> declared;
     /** No index can be dropped while one machine runs, so the state is searched only until none is left. */
     private boolean clean;
 
-    IndexScopes(KeyedState state) {
+    IndexScopes(KeyedState state, Set<Bytes> declared) {
+        this.declared = declared;
         this.state = state;
     }
 

@@ -122,7 +122,8 @@ final class IndexSteps implements Duty {
             Bytes entry;
             try {
                 entry = index.entryFor(row, stored, new MapIndexes.Decoded());
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
+                Thrown.rethrowIfLocal(e);
                 return Obstacle.EXCEPTION;
             }
             if (entry == null || row.equals(index.entries.get(entry))) {
@@ -169,7 +170,8 @@ final class IndexSteps implements Duty {
             return rival == null
                     ? "it continues in a moment"
                     : "the row " + index.map.describe(rival) + " has the same key" + cure;
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
+            Thrown.rethrowIfLocal(e);
             return Thrown.describe(e) + cure;
         }
     }

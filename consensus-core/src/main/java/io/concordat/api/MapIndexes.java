@@ -22,7 +22,7 @@ final class MapIndexes {
         @SuppressWarnings({"unchecked", "ReferenceEquality", "NullAway"}) // That very map has decoded it.
         <V> V by(MapRows<?, V> map, Bytes row, Bytes stored) {
             if (by != map) {
-                value = map.decode(row, stored);
+                value = map.decodeForIndex(row, stored);
                 by = map;
             }
             return (V) value;
@@ -34,7 +34,11 @@ final class MapIndexes {
             Bytes row, @Nullable Bytes before, @Nullable Bytes after, Decoded decodedBefore, Decoded decodedAfter) {}
 
     void add(StoredIndex<?, ?> index) {
-        byName.put(index.shortName(), index);
+        StoredIndex<?, ?> earlier = byName.put(index.shortName(), index);
+        // A subclass may make an index again, and the object that its superclass holds then reads the new one.
+        if (earlier != null && !earlier.keys().equals(index.keys())) {
+            throw new IllegalArgumentException(index.name() + " exists already with other keys; give one another name");
+        }
     }
 
     /** Call it before the row is written. If it throws, it has written nothing. */

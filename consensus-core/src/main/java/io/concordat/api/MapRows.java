@@ -59,6 +59,16 @@ final class MapRows<K, V> implements Rows.Source<K, V> {
         }
     }
 
+    /** It reports no lost value, which fails only some calls: an index must get the same key in all of them. */
+    @SuppressWarnings("NullAway") // As above.
+    V decodeForIndex(Bytes row, Bytes stored) {
+        try {
+            return values.decodeStored(stored);
+        } catch (MalformedException e) {
+            throw unreadable(describe(row), e);
+        }
+    }
+
     /** The next write of this value would erase what its record lacks. */
     private @Nullable V whole(Bytes stored) throws MalformedException {
         SkippedValues skipped = new SkippedValues();

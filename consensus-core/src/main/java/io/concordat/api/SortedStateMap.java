@@ -10,6 +10,7 @@ import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -64,9 +65,9 @@ public final class SortedStateMap<K, V> {
     private IndexScopes indexScopes() {
         Schema schema = Schema.opening();
         if (schema == null) {
-            return new IndexScopes(parent);
+            return new IndexScopes(parent, new TreeSet<>());
         }
-        IndexScopes scopes = schema.shared(IndexScopes.class, parent, () -> new IndexScopes(parent));
+        IndexScopes scopes = schema.shared(IndexScopes.class, parent, () -> new IndexScopes(parent, schema.indexes));
         schema.add(parent, "", scopes);
         return scopes;
     }

@@ -13,19 +13,22 @@ import java.util.Objects;
 public final class StateSchema {
     private final Schema schema;
 
-    private StateSchema(Schema schema) {
+    private final KeyedState state;
+
+    private StateSchema(Schema schema, KeyedState state) {
+        this.state = state;
         this.schema = schema;
     }
 
-    /** Call it in {@code open}, with the state that this gets. */
+    /** Call it in {@code open}, with the state that this gets. The declarations cover the parts within that state. */
     public static StateSchema of(KeyedState state) {
         Schema.requireOpening(state, "the declarations of StateSchema");
-        return new StateSchema(Objects.requireNonNullElseGet(Schema.opening(), Schema::new));
+        return new StateSchema(Objects.requireNonNullElseGet(Schema.opening(), Schema::new), state);
     }
 
     /** This version no longer creates the parts of this name in {@code open}. Their entries stay in the state. */
     public StateSchema abandons(String name) {
-        schema.abandoned.add(name);
+        schema.abandoned.add(new Schema.Part("", name, state, null, null));
         return this;
     }
 
@@ -34,7 +37,7 @@ public final class StateSchema {
      * code sees to it that nothing is lost.
      */
     public StateSchema converts(String name) {
-        schema.converted.add(name);
+        schema.converted.add(new Schema.Part("", name, state, null, null));
         return this;
     }
 

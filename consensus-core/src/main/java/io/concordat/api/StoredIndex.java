@@ -4,6 +4,7 @@ import io.concordat.api.IndexProgress.Phase;
 import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.bytes.Bytes;
+import io.concordat.text.internal.Thrown;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -133,7 +134,8 @@ final class StoredIndex<I, V> implements Rows.Source<I, V> {
     Bytes entryOrNull(Bytes row, Bytes stored, MapIndexes.Decoded decoded) {
         try {
             return entryFor(row, stored, decoded);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
+            Thrown.rethrowIfLocal(e);
             // No step can have made an entry for it, and the row must stay removable.
             return null;
         }
@@ -150,22 +152,12 @@ final class StoredIndex<I, V> implements Rows.Source<I, V> {
     Runnable prepare(MapIndexes.RowChange change) {
         Bytes row = change.row();
         Bytes before = change.before() == null ? null : entryOrNull(row, change.before(), change.decodedBefore());
-        Bytes after;
-        try {
-            after = change.after() == null ? null : entryFor(row, change.after(), change.decodedAfter());
-            Bytes rival = after == null || after.equals(before) ? null : rivalFor(after, row);
-            if (rival != null) {
-                throw new DuplicateKeyException(name() + " is unique, but the row " + map.describe(row)
-                        + " has the key of the row " + map.describe(rival));
-            }
-        } catch (RuntimeException e) {
-            if (isReady()) {
-                throw e;
-            }
-            return () -> {
-                move(row, before, null);
-                revisit(row);
-            };
+        Bytes after = change.after() == null ? null : entryFor(row, change.after(), change.decodedAfter());
+        // While the index is incomplete, the steps find a rival that has no entry yet.
+        Bytes rival = after == null || after.equals(before) ? null : rivalFor(after, row);
+        if (rival != null) {
+            throw new DuplicateKeyException(name() + " is unique, but the row " + map.describe(row)
+                    + " has the key of the row " + map.describe(rival));
         }
         return () -> move(row, before, after);
     }
@@ -179,14 +171,6 @@ final class StoredIndex<I, V> implements Rows.Source<I, V> {
         }
         if (after != null) {
             entries.put(after, row);
-        }
-    }
-
-    /** Commands go on while an index is incomplete, so the steps must meet this row again, and report it. */
-    private void revisit(Bytes row) {
-        IndexProgress now = progress();
-        if (now != null && now.phase() == Phase.FILLING && row.compareTo(now.next()) < 0) {
-            store(IndexProgress.at(Phase.FILLING, now.version(), row, false));
         }
     }
 }

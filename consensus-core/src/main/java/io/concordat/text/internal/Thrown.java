@@ -18,6 +18,13 @@ public final class Thrown {
                 || thrown instanceof IOError;
     }
 
+    /** For code that turns all other failures of a program's function into a result. */
+    public static void rethrowIfLocal(Throwable thrown) {
+        if (thrown instanceof Error error && isLocal(error)) {
+            throw error;
+        }
+    }
+
     /** Class and message, in one line of bounded length. The message may quote a command. */
     public static String describe(Throwable thrown) {
         try {

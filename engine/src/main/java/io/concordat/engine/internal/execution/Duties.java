@@ -6,6 +6,7 @@ import io.concordat.api.internal.Schema;
 import io.concordat.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -13,7 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * Does the work of a machine's timers and indexes. A failed call replaces the machine, and with it the duties, so they
- * are looked up again for each call. Confined to the thread that executes.
+ * are looked up by name for each call. Confined to the thread that executes.
  */
 final class Duties {
     static final String CALLBACK = "a timer's callback";
@@ -22,7 +23,12 @@ final class Duties {
     private static final int MOST_PER_BATCH = 1_000;
     private static final int LEAST_PER_DUTY = 10;
 
-    private final Supplier<List<Schema.Driven>> duties;
+    private final Supplier<Map<String, Schema.Driven>> all;
+    /** Of {@code listed}. A machine may have thousands of scopes, which have nothing to do. */
+    private Map<String, Schema.Driven> unfinished = new LinkedHashMap<>();
+
+    private Map<String, Schema.Driven> listed = Map.of();
+
     private final MachineCalls calls;
     private final CurrentCommand moment;
     private final Caller caller;
@@ -32,17 +38,27 @@ final class Duties {
         boolean call(String method, Supplier<String> what, Runnable call);
     }
 
-    Duties(Supplier<List<Schema.Driven>> duties, MachineCalls calls, CurrentCommand moment, Caller caller) {
-        this.duties = duties;
+    Duties(Supplier<Map<String, Schema.Driven>> all, MachineCalls calls, CurrentCommand moment, Caller caller) {
+        this.all = all;
         this.calls = calls;
         this.moment = moment;
         this.caller = caller;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Each machine has its own map.
+    private Map<String, Schema.Driven> unfinished() {
+        if (listed != all.get()) {
+            listed = all.get();
+            unfinished = new LinkedHashMap<>(listed);
+        }
+        return unfinished;
+    }
+
     /** In the log's cluster time; {@link Long#MAX_VALUE} for never. */
     long nextDeadline() {
         long first = Long.MAX_VALUE;
-        for (Schema.Driven each : duties.get()) {
+        unfinished().values().removeIf(each -> each.duty().isFinished());
+        for (Schema.Driven each : unfinished().values()) {
             first = Math.min(first, deadlineOf(each.duty()));
         }
         return first <= 0 || first == Long.MAX_VALUE ? first : first - moment.skippedNanos();
@@ -67,36 +83,41 @@ final class Duties {
      * @param withCallbacks false if the program's callbacks must wait for a batch with a date
      */
     boolean run(boolean withCallbacks) {
-        List<Integer> due = new ArrayList<>();
-        for (int i = 0; i < duties.get().size(); i++) {
-            Duty duty = duties.get().get(i).duty();
+        List<Map.Entry<String, Schema.Driven>> due = new ArrayList<>();
+        for (Map.Entry<String, Schema.Driven> each : unfinished().entrySet()) {
+            Duty duty = each.getValue().duty();
             if ((withCallbacks || !duty.hasCallbacks()) && deadlineOf(duty) <= moment.clusterNanos()) {
-                due.add(i);
+                due.add(each);
             }
         }
         // A callback may read an index, which a small map can complete in this batch.
-        due.sort(Comparator.comparing(number -> duties.get().get(number).duty().hasCallbacks()));
+        due.sort(Comparator.comparing(each -> each.getValue().duty().hasCallbacks()));
         boolean done = true;
-        for (int duty : due) {
-            done &= run(duty, Math.max(LEAST_PER_DUTY, MOST_PER_BATCH / due.size()));
+        for (Map.Entry<String, Schema.Driven> each : due) {
+            done &= run(
+                    each.getKey(),
+                    each.getValue().duty().hasCallbacks(),
+                    Math.max(LEAST_PER_DUTY, MOST_PER_BATCH / due.size()));
         }
         return done;
     }
 
-    private boolean run(int number, int most) {
+    private boolean run(String name, boolean postpones, int most) {
         List<Bytes> keys = new ArrayList<>();
-        boolean done = call(number, false, (duty, now) -> keys.addAll(duty.due(now, most)));
+        boolean done = call(name, false, (duty, now) -> keys.addAll(duty.due(now, most)));
         for (Bytes key : keys) {
-            if (!call(number, true, (duty, now) -> duty.run(key, now))) {
-                done &= duties.get().get(number).duty().hasCallbacks()
-                        && call(number, false, (duty, now) -> duty.failed(key, now));
+            if (!call(name, true, (duty, now) -> duty.run(key, now))) {
+                done &= postpones && call(name, false, (duty, now) -> duty.failed(key, now));
             }
         }
         return done;
     }
 
-    private boolean call(int number, boolean isPiece, BiConsumer<Duty, Expiry> work) {
-        Schema.Driven driven = duties.get().get(number);
+    private boolean call(String name, boolean isPiece, BiConsumer<Duty, Expiry> work) {
+        Schema.Driven driven = all.get().get(name);
+        if (driven == null) {
+            return true;
+        }
         Duty duty = driven.duty();
         boolean callback = isPiece && duty.hasCallbacks();
         return caller.call(
@@ -107,7 +128,7 @@ final class Duties {
 
     /** Adds the gauges of all duties, and for each code of a condition, its first warning. */
     void report(Map<String, Long> gauges, Map<String, String> warnings) {
-        for (Schema.Driven each : duties.get()) {
+        for (Schema.Driven each : all.get().values()) {
             try {
                 calls.reading("metrics", () -> {
                     each.duty().report(gauges::put, warnings::putIfAbsent);

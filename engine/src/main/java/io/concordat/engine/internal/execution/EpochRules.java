@@ -61,7 +61,7 @@ public interface EpochRules {
     boolean helpersFreezeUnfinishedWrites();
 
     /** Whether a part that is about to give a wrong result fails the call, instead of warning. */
-    boolean refuses(Mistake mistake);
+    boolean refuses(Mistake mistake, boolean inRequest);
 
     /** Whether a later change of an array that a machine has stored leaves the state alone. */
     boolean copiesArrays();

@@ -17,7 +17,6 @@ import io.concordat.engine.internal.state.TreeState;
 import io.concordat.engine.internal.state.store.StoreState;
 import io.concordat.engine.internal.state.store.StoreUse;
 import io.concordat.machine.internal.MachineWrapper;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -39,7 +38,7 @@ final class MachineOpener {
     private final @Nullable StoreState store;
     private StoreUse storeUse = new StoreUse();
     private Schema schema = new Schema();
-    private List<Schema.Driven> duties = List.of();
+    private Map<String, Schema.Driven> duties = Map.of();
     private MapNames maps = new MapNames();
     private Consumer<Schema> onOpened = opened -> {};
     private long writes;
@@ -184,7 +183,8 @@ final class MachineOpener {
      */
     @Nullable
     MachineSchema schema(StateMachine machine, BooleanSupplier undoes) {
-        boolean losesCallbacks = duties.stream().anyMatch(each -> each.duty().hasCallbacks()) && !undoes.getAsBoolean();
+        boolean losesCallbacks =
+                duties.values().stream().anyMatch(each -> each.duty().hasCallbacks()) && !undoes.getAsBoolean();
         try {
             return calls.reading("open", () -> {
                 if (schema.wirings.stream().anyMatch(timers -> !timers.asked)) {
@@ -233,8 +233,8 @@ final class MachineOpener {
         return schema.outboxes;
     }
 
-    /** Those of the machine that was opened last. All machines of one version have them in the same order. */
-    List<Schema.Driven> duties() {
+    /** Those of the machine that was opened last. */
+    Map<String, Schema.Driven> duties() {
         return duties;
     }
 

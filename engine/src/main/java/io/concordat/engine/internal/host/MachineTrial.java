@@ -292,14 +292,14 @@ final class MachineTrial {
         } else {
             GroupMachine opened =
                     GroupMachine.continuing(frozen, setup.terms(ReplicaStart.context(setup, group.id())), machines);
+            MachineSchema schema = changed ? opened.schema() : null;
             if (changed && !machines.isOneObject()) {
                 String running = MachineSource.version(
                         group.name(),
                         ReplicaStart.group(replica.epoch.setup(), group.id()).machines());
-                MachineSchema schema = opened.schema();
                 opened.tryFloor(next.floorOf(group), running);
-                return schema;
             }
+            return schema;
         }
         return null;
     }

@@ -17,6 +17,8 @@ import io.concordat.api.StateMap;
 import io.concordat.api.Timers;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.ScriptedGroup.Home;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -192,18 +194,62 @@ class IndexTest {
     }
 
     @Test
-    void aDuplicateThatIsWrittenBehindTheStepsIsFoundToo() {
+    void aDuplicateOfARowThatTheStepsHaveNotReachedIsFoundByThem() {
         ScriptedGroup group = new ScriptedGroup(Home.HEAP, this::plain);
         fill(group, 2_500);
         group.activate("2", this::unique);
-        group.run(command -> map.put(7L, "2500"));
+        group.run(command -> map.put(7L, "1"));
         group.settle();
 
-        assertThat(group.warnings().get(Condition.INDEX_FAILED)).contains("the row '7'", "the row '0'");
-        group.run(command -> map.remove(0L));
+        assertThat(group.warnings().get(Condition.INDEX_FAILED)).contains("the row '7'", "the row '2499'");
+        group.run(command -> map.remove(7L));
         group.pass(Duration.ofSeconds(5));
         group.settle();
         assertComplete(group, NUMBER);
+    }
+
+    @Test
+    void aUniqueOneRefusesDuplicatesWhileANewVersionVerifiesIt() {
+        ScriptedGroup group = new ScriptedGroup(Home.HEAP, this::unique);
+        fill(group, 5_000);
+        group.activate("2", this::unique);
+
+        group.run(command -> {
+            assertThat(index.isReady()).isFalse();
+            assertThatThrownBy(() -> map.put(9_000L, "1")).isInstanceOf(DuplicateKeyException.class);
+        });
+    }
+
+    @Test
+    void aRowForWhichTheFunctionThrowsAnErrorIsNamedAndCanBeRemoved() {
+        ScriptedGroup group = new ScriptedGroup(Home.HEAP, this::plain);
+        fill(group, 1);
+        group.activate("2", indexed(value -> {
+            throw new AssertionError("not written yet");
+        }));
+        group.settle();
+
+        assertThat(group.warnings().get(Condition.INDEX_FAILED)).contains("not written yet");
+        group.run(command -> map.remove(0L));
+    }
+
+    @Test
+    void oneBehindAWrapperOfTheStateIsNotTakenForDropped() {
+        Consumer<KeyedState> both = opened -> {
+            var unused = new StateMap<>(opened, "other", Codec.UTF8);
+            indexed(NUMBER).accept((KeyedState) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {KeyedState.class},
+                    (proxy, method, arguments) -> method.isDefault()
+                            ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                            : method.invoke(opened, arguments)));
+        };
+        ScriptedGroup group = new ScriptedGroup(Home.HEAP, both);
+        fill(group, 3_000);
+        group.restart("1", both);
+
+        assertComplete(group, NUMBER);
+        assertThat(group.settle()).isZero();
     }
 
     @Test

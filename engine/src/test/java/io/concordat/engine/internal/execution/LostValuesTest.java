@@ -3,6 +3,8 @@ package io.concordat.engine.internal.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.api.Codec;
+import io.concordat.api.Index;
+import io.concordat.api.KeyCodec;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMap;
 import io.concordat.api.StateTimers;
@@ -11,6 +13,9 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.engine.internal.execution.ScriptedGroup.Home;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -74,6 +79,20 @@ class LostValuesTest {
         assertThat(group.ask(command -> new StateMap<>(state, "map", Codec.UTF8).get("lost")))
                 .isEqualTo("a+b");
         assertThat(group.warnings()).containsKey("timer-failed");
+    }
+
+    @Test
+    void anIndexFollowsARowWithSuchAComponent() {
+        List<Index<Long, String>> index = new ArrayList<>();
+        ScriptedGroup group = group(Home.HEAP, 10);
+        group.run(command -> map.put("row", "a+b"));
+        group.activate("2", opened -> {
+            map = new StateMap<>(opened, "map", SKIPPING);
+            index.add(map.index("byLetter", KeyCodec.LONG, value -> (long) value.charAt(0)));
+        });
+        group.run(command -> map.put("row", "b+0"));
+
+        assertThat(group.ask(command -> index.get(0).first(9))).isEqualTo("[b]");
     }
 
     @ParameterizedTest

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -165,6 +166,46 @@ class TimersTest {
         group.run(command -> Stream.of("a", "b", "c").forEach(key -> timers.after(key, ofSeconds(1), command)));
         group.pass(ofSeconds(1));
         assertThat(ran()).containsExactly("a");
+    }
+
+    @Test
+    void aFailedCallbackFindsItsSetInAMachineThatOpensOtherMaps() {
+        Bytes tenant = Bytes.utf8("tenant");
+        Consumer<KeyedState> withTenants = opened -> {
+            if (opened.get(tenant) != null) {
+                var unused = new StateMap<>(opened.scoped(Bytes.utf8("a")), "own", Codec.UTF8);
+            }
+            open(opened);
+        };
+        ScriptedGroup group = new ScriptedGroup(Home.HEAP, withTenants);
+        group.run(command -> state.put(tenant, Bytes.EMPTY));
+        group.restart("1", withTenants);
+        callback = (key, at) -> assertThat(key).isEqualTo("right");
+        group.run(command -> {
+            state.remove(tenant);
+            timers.after("failing", ofSeconds(1), command);
+            timers.after("right", ofSeconds(1), command);
+        });
+        group.pass(ofSeconds(1));
+
+        assertThat(ran()).containsExactly("right");
+        assertThat(group.warnings()).containsKey("timer-failed");
+    }
+
+    @Test
+    void aKeyThatBothOlderClassesHaveStoredRunsTwice() {
+        List<String> seen = new ArrayList<>();
+        ScriptedGroup group = new ScriptedGroup(Home.HEAP, opened -> state = opened);
+        group.run(command -> {
+            new StateTimers(state, "timers").set("k", 1);
+            new DateTimers(state, "timers").set("k", command.date().plusSeconds(20));
+        });
+        callback = (key, at) -> seen.add(key);
+        group.activate("2", this::open);
+        group.pass(ofSeconds(1));
+        group.pass(ofSeconds(30));
+
+        assertThat(seen).containsExactly("k", "k");
     }
 
     @Test

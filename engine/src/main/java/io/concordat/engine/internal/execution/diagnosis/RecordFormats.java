@@ -81,6 +81,7 @@ public final class RecordFormats {
     /** What a version has declared needs no line in the file. */
     public synchronized void declares(String version, Schema schema) {
         Stream.concat(schema.abandoned.stream(), schema.converted.stream())
+                .map(Schema.Part::name)
                 .flatMap(name -> Stream.of(
                         StoredFormat.ofValues(name, new TreeMap<>()), StoredFormat.ofKeys(name, new TreeMap<>())))
                 .forEach(format -> declared.add(List.of(version, format.subject())));

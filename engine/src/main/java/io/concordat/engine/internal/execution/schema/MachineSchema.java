@@ -30,20 +30,21 @@ public final class MachineSchema {
             Pattern.compile("(?<!case )\\b(ZoneId|ZonedDateTime|Currency)\\b(#\\d+)?");
 
     private final Map<Bytes, List<StoredPart>> byPrefix = new LinkedHashMap<>();
-    private final Set<String> abandoned;
-    private final Set<String> converted;
+    private final List<StoredPart> abandoned;
+    private final List<StoredPart> converted;
     private final Set<String> mistakes = new LinkedHashSet<>();
 
     /** It calls the machine's codecs. Its {@code nextDeadline} must have been called. */
     public MachineSchema(Schema declared, Function<Schema.Part, StoredPart> described, boolean cannotUndoTimers) {
-        this.abandoned = Set.copyOf(declared.abandoned);
-        this.converted = Set.copyOf(declared.converted);
+        this.abandoned = declared.abandoned.stream().map(described).toList();
+        this.converted = declared.converted.stream().map(described).toList();
         declared.parts.stream().map(described).distinct().forEach(part -> {
             List<StoredPart> namesakes = byPrefix.computeIfAbsent(part.place().prefix(), same -> new ArrayList<>());
             namesakes.forEach(earlier -> checkNamesakes(earlier, part));
             namesakes.add(part);
             if (!declared.hasEqualJdks) {
                 checkJdkData(part.toString(), part.values());
+                checkJdkData("the key of " + part, part.keys());
             }
         });
         for (StateMachine machine : declared.machines) {
@@ -66,7 +67,7 @@ public final class MachineSchema {
 
     private void checkNamesakes(StoredPart one, StoredPart other) {
         if (one.place().equals(other.place())
-                && !converted.contains(one.name())
+                && !one.isAmong(converted)
                 && !one.unreadBy(other).isEmpty()
                 && !other.unreadBy(one).isEmpty()) {
             mistakes.add("open() creates " + other + " twice, with codecs that cannot read each other's "
@@ -105,9 +106,9 @@ public final class MachineSchema {
                 List<StoredPart> readers = byPrefix.getOrDefault(prefix, List.of()).stream()
                         .filter(part::sharesHomeWith)
                         .toList();
-                if (readers.isEmpty() && !part.mayGo() && !abandoned.contains(part.name())) {
+                if (readers.isEmpty() && !part.mayGo() && !part.isAmong(abandoned)) {
                     found.add(lost(part));
-                } else if (!readers.isEmpty() && !converted.contains(part.name())) {
+                } else if (!readers.isEmpty() && !part.isAmong(converted)) {
                     unread(stored.stream().filter(part::sharesHomeWith), readers)
                             .ifPresent(unread -> found.add(part + " holds " + unread
                                     + ", which the new version does not read: keep the old names and types, use"

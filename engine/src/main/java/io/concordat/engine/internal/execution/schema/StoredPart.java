@@ -1,8 +1,10 @@
 package io.concordat.engine.internal.execution.schema;
 
 import io.concordat.api.Codec;
+import io.concordat.api.internal.LayoutFormat;
 import io.concordat.bytes.Bytes;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -41,6 +43,16 @@ public record StoredPart(
         return codec == null ? Collections.emptySortedMap() : codec == Codec.UTF8 ? TEXT : codec.describeFormat();
     }
 
+    /** Whether one of these has its name, and a scope that contains it. */
+    boolean isAmong(List<StoredPart> declared) {
+        return declared.stream().anyMatch(each -> each.name.equals(name) && liesWithin(each.place.prefix));
+    }
+
+    private boolean liesWithin(Bytes scope) {
+        return scope.length() <= place.prefix.length()
+                && place.prefix.slice(0, scope.length()).equals(scope);
+    }
+
     boolean hasFormat() {
         return !keys.isEmpty() || !values.isEmpty();
     }
@@ -54,6 +66,12 @@ public record StoredPart(
         SortedSet<String> unread = new TreeSet<>();
         if (!reader.keys.isEmpty() && !reader.keys.equals(keys)) {
             UnreadParts.of(keys, reader.keys).forEach(part -> unread.add("key " + part));
+            // A key is looked up by its bytes, so a codec of values must not even add a component.
+            if (!keys.isEmpty() && reader.keys.keySet().stream().noneMatch(LayoutFormat::isPart)) {
+                reader.keys.keySet().stream()
+                        .filter(part -> !keys.containsKey(part))
+                        .forEach(part -> unread.add("key without " + part));
+            }
         }
         if (!reader.values.isEmpty() && !reader.values.equals(values)) {
             unread.addAll(UnreadParts.of(values, reader.values));
