@@ -137,6 +137,20 @@ class SchemaTest {
     }
 
     @Test
+    void aRefusedVersionLeavesNoTraceInTheFormats(@TempDir Path home) throws Exception {
+        Supplier<StateMachine> first = version("1", map("accounts", Account.class));
+        try (TestCluster cluster = TestCluster.raft(1).host("bank", first).start()) {
+            cluster.deploy("bank", List.of(first, version("2", map("accounts", Renamed.class))));
+            assertThatThrownBy(cluster::upgrade).hasMessageContaining("does not read");
+            cluster.deploy("bank", List.of(first, version("2", map("accounts", Aliased.class))));
+            cluster.upgrade();
+
+            cluster.assertCompatibleRecords("bank", home.resolve("formats"));
+            assertThat(home.resolve("formats")).content().contains("Aliased").doesNotContain("Renamed");
+        }
+    }
+
+    @Test
     void aMapIsComparedWhileItMovesToDisk() throws Exception {
         assertRefused(
                 version("1", map("accounts", Account.class)),

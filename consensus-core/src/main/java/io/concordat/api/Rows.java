@@ -114,11 +114,11 @@ public sealed class Rows<I, V> permits Index {
     }
 
     /**
-     * The next rows after {@code cursor}, which is {@link Cursor#START} or comes from the page before.
+     * The next rows after {@code cursor}, which is {@link Cursor#START} or null, or comes from the page before.
      *
      * @throws IllegalArgumentException if {@code most} is below 1, or the cursor belongs to another index or map
      */
-    public Page<V> page(Cursor cursor, int most) {
+    public Page<V> page(@Nullable Cursor cursor, int most) {
         if (most < 1) {
             throw new IllegalArgumentException("a page has at least one row, not " + most);
         }
@@ -126,14 +126,18 @@ public sealed class Rows<I, V> permits Index {
         List<V> rows = new ArrayList<>();
         Bytes[] last = {Bytes.EMPTY};
         boolean[] more = {false};
-        source.entries().scan(rest(cursor.position(), mark).limit(most + 1L), (key, value) -> {
-            more[0] = rows.size() == most;
-            if (!more[0]) {
-                last[0] = key;
-                rows.add(source.row(key, value));
-            }
-            return true;
-        });
+        source.entries()
+                .scan(
+                        rest(cursor == null ? Bytes.EMPTY : cursor.position(), mark)
+                                .limit(most + 1L),
+                        (key, value) -> {
+                            more[0] = rows.size() == most;
+                            if (!more[0]) {
+                                last[0] = key;
+                                rows.add(source.row(key, value));
+                            }
+                            return true;
+                        });
         return new Page<>(rows, more[0] ? Optional.of(new Cursor(Bytes.concat(mark, last[0]))) : Optional.empty());
     }
 

@@ -7,6 +7,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.text.internal.Thrown;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The entries of one index: how a write to the map changes them, and whether they may be read. */
@@ -16,7 +17,8 @@ final class StoredIndex<I, V> implements Rows.Source<I, V> {
     private final Definition<I, V> definition;
     private final KeyedState progress;
     private final Bytes id;
-    private final @Nullable Schema schema;
+    private final @Nullable Supplier<String> machineVersion;
+    private @Nullable String version;
     private boolean unchanged;
 
     record Definition<I, V>(String name, KeyCodec<I> keys, Function<V, @Nullable I> keyOf, boolean unique) {}
@@ -29,7 +31,7 @@ final class StoredIndex<I, V> implements Rows.Source<I, V> {
         }
         this.map = map;
         this.definition = definition;
-        this.schema = schema;
+        this.machineVersion = schema == null ? null : schema.version();
         this.id = IndexScopes.id(map.name, definition.name);
         this.progress = scopes.progress();
         this.entries =
@@ -62,7 +64,8 @@ final class StoredIndex<I, V> implements Rows.Source<I, V> {
             IndexProgress now = progress();
             throw new IndexUnavailableException(name()
                     + (now == null || now.obstacle() == IndexProgress.Obstacle.NONE
-                            ? " is being built; try again in a moment"
+                            ? " is being built or verified; try again in a moment. A version that keeps its"
+                                    + " keys can declare it unchanged()"
                             : " cannot be built; the warning " + Condition.INDEX_FAILED
                                     + " of the members names the row"));
         }
@@ -97,7 +100,10 @@ final class StoredIndex<I, V> implements Rows.Source<I, V> {
     /** Null where no engine runs the machine, as on a frozen view. Any version's index counts there. */
     @Nullable
     String version() {
-        return schema == null ? null : schema.version();
+        if (version == null && machineVersion != null) {
+            version = machineVersion.get();
+        }
+        return version;
     }
 
     boolean isOfThisVersion(IndexProgress stored) {

@@ -124,8 +124,8 @@ public final class Services implements StateMachine {
                 reach(machine);
                 work.accept(new MountedCommand(now, prefix, Bytes.EMPTY));
             };
-            Schema.hosts(machine);
-            Schema.wrapping(asMounted, () -> machine.open(WatchedState.of(machine, own)));
+            Runnable open = () -> machine.open(WatchedState.of(machine, own));
+            Schema.mounting(machine, () -> Schema.wrapping(asMounted, open));
         });
     }
 

@@ -121,8 +121,9 @@ final class MachineOpener {
             calls.writing("open", () -> {
                 KeyedState keyed = new GuardedState(state.scoped(SCOPE), this::takesWrite, calls, machine, made, parts);
                 parts.heapPrefix = SCOPE;
-                parts.machines.add(MachineWrapper.innermost(machine));
-                Runnable open = () -> parts.fill(() -> machine.open(keyed), machine::version);
+                StateMachine own = MachineWrapper.innermost(machine);
+                parts.machines.add(own);
+                Runnable open = () -> parts.fill(() -> machine.open(keyed), own::version);
                 if (store == null) {
                     open.run();
                 } else {

@@ -121,6 +121,16 @@ class IndexTest {
     }
 
     @Test
+    void theFirstBatchGivesOneStateWhateverTheVersion() {
+        Function<String, Object> root = version -> ScriptedGroup.afterFirstBatch(version, indexed(NUMBER))
+                .freeze()
+                .content()
+                .root();
+
+        assertThat(root.apply("2")).isEqualTo(root.apply("1"));
+    }
+
+    @Test
     void aSmallOneIsReadyForTheFirstCommand() {
         ScriptedGroup group = new ScriptedGroup(Home.HEAP, this::plain);
         fill(group, 1_000);

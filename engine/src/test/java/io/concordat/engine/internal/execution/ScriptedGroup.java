@@ -62,6 +62,13 @@ final class ScriptedGroup {
         apply(List.of(client.open(Duration.ofHours(1).toNanos())));
     }
 
+    static GroupMachine afterFirstBatch(String version, Consumer<KeyedState> open) {
+        ScriptedGroup any = new ScriptedGroup(Home.HEAP, state -> {});
+        GroupMachine machine = GroupMachine.empty(any.terms(), any.source(version, open, false));
+        machine.apply(LogChain.genesis(TestGroup.CONTEXT, TestGroup.GENESIS));
+        return machine;
+    }
+
     private ExecutionTerms terms() {
         return OldEpochRules.terms(TestGroup.CONTEXT, Limits.DEFAULTS, epoch);
     }

@@ -7,6 +7,7 @@ import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.usage.GroupUsage;
 import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.text.internal.Logs;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
@@ -26,6 +27,7 @@ public final class MachineGauges {
     private final GroupUsage usage;
     private final Supplier<GroupMachine> current;
     private final BooleanSupplier sampled;
+    private @Nullable String indexFailure;
     /** Not null while the next refresh is a late one. */
     private volatile Loop.@Nullable Timer idleRefresh;
 
@@ -80,6 +82,12 @@ public final class MachineGauges {
         for (String code : List.of(Condition.INDEX_FAILED, Condition.TIMER_FAILED)) {
             health.conditions.warn(code, machine.warnings().get(code));
         }
+        // The exception of a timer's callback is in the log already, but an index fails without one.
+        String failure = machine.warnings().get(Condition.INDEX_FAILED);
+        if (failure != null && !failure.equals(indexFailure)) {
+            Logs.of(MachineGauges.class).warn("group {}: {}", epoch.group().name(), failure);
+        }
+        indexFailure = failure;
         usage.counted(machine.mapSizes());
     }
 

@@ -41,6 +41,9 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime, MachineW
     private final SkipsTime time;
     private final SortedMap<Bytes, Write> writes = new TreeMap<>();
     private @Nullable RecordFormats formats;
+    /** Its formats count once it runs, because the upgrade may refuse it. */
+    private @Nullable Runnable unreported;
+
     private boolean opening;
     private @Nullable StoreState store;
     private @Nullable Bytes lastCommand;
@@ -113,13 +116,16 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime, MachineW
             store.opening(stored -> new RecordingState(stored, IN_STORE, writes, opened), open);
         }
         opening = false;
-        if (formats != null) {
-            formats.opened(MachineOnDisk.unwrap(machine), maps);
-            Schema declared = Schema.opening();
-            if (declared != null) {
-                formats.declares(machine.version(), declared);
-            }
-        }
+        RecordFormats ofGroup = formats;
+        Schema declared = Schema.opening();
+        unreported = ofGroup == null
+                ? null
+                : () -> {
+                    ofGroup.opened(MachineOnDisk.unwrap(machine), maps);
+                    if (declared != null) {
+                        ofGroup.declares(machine.version(), declared);
+                    }
+                };
     }
 
     @Override
@@ -271,6 +277,10 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime, MachineW
     @Override
     public void settled(long index, long clusterNanos) {
         inReplica = true;
+        if (unreported != null) {
+            unreported.run();
+            unreported = null;
+        }
         reported("settled", null, () -> {
             machine.settled(index, clusterNanos);
             return true;

@@ -111,7 +111,7 @@ public final class MachineSchema {
                 } else if (!readers.isEmpty() && !part.isAmong(converted)) {
                     unread(stored.stream().filter(part::sharesHomeWith), readers)
                             .ifPresent(unread -> found.add(part + " holds " + unread
-                                    + ", which the new version does not read: keep the old names and types, use"
+                                    + ", which the new version does not read: keep the old keys, names and types, use"
                                     + " @JsonAlias or @JsonIgnoreProperties, or declare "
                                     + declaration("converts", part)));
                 }
