@@ -20,12 +20,12 @@ import io.concordat.records.RecordMachine;
 import io.concordat.records.Since;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Runs the jobs of several tenants at their dates. A worker leases jobs, and completes each with its token. A job whose
@@ -76,9 +76,12 @@ public class Scheduler extends RecordMachine<Scheduler.Request> {
 
     public record Daily(LocalTime time, Zone zone) {
         Instant after(Instant date) {
-            LocalDate today = zone.at(date).toLocalDate();
-            Instant next = zone.instantOf(today.atTime(time));
-            return next.isAfter(date) ? next : zone.instantOf(today.plusDays(1).atTime(time));
+            // A change of the clocks may have moved yesterday's time into today.
+            return Stream.iterate(zone.at(date).toLocalDate().minusDays(1), day -> day.plusDays(1))
+                    .map(day -> zone.instantOf(day.atTime(time)))
+                    .filter(date::isBefore)
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 
@@ -110,15 +113,15 @@ public class Scheduler extends RecordMachine<Scheduler.Request> {
     protected void open(KeyedState state, Handlers on) {
         jobs = StateMap.sorted(
                 state, "jobs", KeyCodec.LONG, RecordCodec.of(Job.class).asOf(version()));
-        // No version has changed these keys, so the indexes stay readable during an upgrade.
+        // Version 2 keeps these keys, so the indexes stay readable during its upgrade.
         Index<ByState, Job> byState = jobs.index(
                         "byState", RecordKeyCodec.of(ByState.class), job -> new ByState(job.tenant, job.progress.state))
-                .unchanged();
+                .unchangedFrom("1");
         ready = jobs.index(
                         "ready",
                         RecordKeyCodec.of(Instant.class),
                         job -> job.progress.state == State.READY ? job.progress.due : null)
-                .unchanged();
+                .unchangedFrom("1");
         counters = new StateMap<>(state, "counters", RecordCodec.of(Long.class));
         timers = on.timers("jobs", KeyCodec.LONG, this::waited);
         var ids = new StateRequests<>(state, "ids", this, KEPT).forCommand(Submit.class);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.concordat.Concordat;
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
@@ -47,6 +48,9 @@ class SchemaTest {
     record Renamed(String owner, long cents) {}
 
     record Aliased(String owner, @JsonAlias("balance") long cents) {}
+
+    @JsonIgnoreProperties("balance")
+    record Emptied(String owner) {}
 
     record Tenant(String name, int quota) {}
 
@@ -166,7 +170,7 @@ class SchemaTest {
                 state -> new Timers<>(state, "leases", Codec.UTF8, (key, at) -> {}),
                 numbered,
                 "the timers 'leases' holds [key ",
-                numbered.andThen(declaring(schema -> schema.converts("leases"))));
+                numbered.andThen(declaring(schema -> schema.converts("leases", "1"))));
     }
 
     @Test
@@ -178,6 +182,25 @@ class SchemaTest {
                 state -> new Timers<>(state, "seats", RecordCodec.of(Withdraw.class), (key, at) -> {}),
                 "key without Withdraw.onlyIfCovered",
                 timers);
+    }
+
+    @Test
+    void aConversionCoversOnlyAnUpgradeFromItsVersion() throws Exception {
+        Consumer<KeyedState> renamed = map("accounts", Renamed.class);
+        assertRefused(
+                map("accounts", Account.class),
+                renamed.andThen(declaring(schema -> schema.converts("accounts", "0"))),
+                "converts(\"accounts\", \"1\")",
+                renamed.andThen(declaring(schema -> schema.converts("accounts", "1"))));
+    }
+
+    @Test
+    void theNameOfARemovedComponentIsNotUsedAgain() throws Exception {
+        assertRefused(
+                map("accounts", Emptied.class),
+                map("accounts", Account.class),
+                "Emptied.balance",
+                map("accounts", Emptied.class));
     }
 
     @Test
@@ -219,7 +242,7 @@ class SchemaTest {
     void twoMapsWithOneNameNeedCodecsThatFit() throws Exception {
         Consumer<KeyedState> both = map("jobs", Account.class).andThen(map("jobs", Tenant.class));
         assertRefusedAsNew(
-                both, "creates the map 'jobs' twice", both.andThen(declaring(schema -> schema.converts("jobs"))));
+                both, "creates the map 'jobs' twice", both.andThen(declaring(schema -> schema.converts("jobs", "1"))));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.concordat.api;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,11 +33,12 @@ public final class Index<I, V> extends Rows<I, V> {
     }
 
     /**
-     * Declares that this version has not changed the keys of the index. So the index stays readable while the engine
-     * verifies it, unless that finds a difference. If the declaration is false, earlier reads miss rows.
+     * Declares that the index has the same keys as in these versions of the machine. After an upgrade from one of them,
+     * it stays readable while the engine verifies it, unless that finds a difference. If the declaration is false,
+     * earlier reads miss rows.
      */
-    public Index<I, V> unchanged() {
-        stored.declareUnchanged();
+    public Index<I, V> unchangedFrom(String... versions) {
+        stored.declareUnchanged(List.of(versions));
         return this;
     }
 }

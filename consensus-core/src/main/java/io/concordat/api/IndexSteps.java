@@ -34,7 +34,7 @@ final class IndexSteps implements Duty {
         if (stored != null && index.isOfThisVersion(stored)) {
             return stored;
         }
-        boolean intact = stored != null && (stored.phase() == Phase.COMPLETE || stored.intact());
+        boolean intact = stored != null && index.isIntact(stored);
         return IndexProgress.at(Phase.CLEARING, Objects.requireNonNullElse(index.version(), ""), Bytes.EMPTY, intact);
     }
 

@@ -1,5 +1,6 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.LayoutFormat;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import java.util.ArrayList;
@@ -116,13 +117,16 @@ public sealed class Rows<I, V> permits Index {
     /**
      * The next rows after {@code cursor}, which is {@link Cursor#START} or null, or comes from the page before.
      *
-     * @throws IllegalArgumentException if {@code most} is below 1, or the cursor belongs to another index or map
+     * @throws IllegalArgumentException if {@code most} is below 1, or the cursor belongs to another index or map, or to
+     *     keys of other types
      */
     public Page<V> page(@Nullable Cursor cursor, int most) {
         if (most < 1) {
             throw new IllegalArgumentException("a page has at least one row, not " + most);
         }
-        Bytes mark = new ByteWriter(MARK_BYTES).u32(source.name().hashCode()).toBytes();
+        Bytes mark = new ByteWriter(MARK_BYTES)
+                .u32((source.name() + LayoutFormat.typesIn(source.keys().describeFormat())).hashCode())
+                .toBytes();
         List<V> rows = new ArrayList<>();
         Bytes[] last = {Bytes.EMPTY};
         boolean[] more = {false};

@@ -51,7 +51,7 @@ public final class SortedStateMap<K, V> {
         if (this.state instanceof ReadableState inTest) {
             inTest.holdsMap(name, keys::decode, this.values::decodeStored);
         }
-        Schema.declare(new Schema.Part("map", name, this.state, keys, values));
+        Schema.declare("map", name, this.state, keys, values);
         this.rows = new MapRows<>(this.state, name, keys, this.values);
         this.parent = state;
         Schema schema = Schema.of(this.state);

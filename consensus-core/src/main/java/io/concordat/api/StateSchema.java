@@ -8,7 +8,7 @@ import java.util.Objects;
  * version is refused if it would lose what the running one has stored, unless it declares its intent here. A
  * declaration changes no result, so adding one needs no new {@link StateMachine#version}.
  *
- * <pre>{@code StateSchema.of(state).abandons("drafts").converts("accounts");}</pre>
+ * <pre>{@code StateSchema.of(state).abandons("drafts").converts("accounts", "1");}</pre>
  */
 public final class StateSchema {
     private final Schema schema;
@@ -28,16 +28,18 @@ public final class StateSchema {
 
     /** This version no longer creates the parts of this name in {@code open}. Their entries stay in the state. */
     public StateSchema abandons(String name) {
-        schema.abandoned.add(new Schema.Part("", name, state, null, null));
+        schema.abandoned.add(new Schema.Part("", name, state, null, null, () -> ""));
         return this;
     }
 
     /**
      * This version reads the part of this name with other codecs than it was written with, or with several, and its own
      * code sees to it that nothing is lost.
+     *
+     * @param from the version that has written it. An upgrade from another one is compared as usual
      */
-    public StateSchema converts(String name) {
-        schema.converted.add(new Schema.Part("", name, state, null, null));
+    public StateSchema converts(String name, String from) {
+        schema.converted.add(new Schema.Part("", name, state, null, null, () -> from));
         return this;
     }
 

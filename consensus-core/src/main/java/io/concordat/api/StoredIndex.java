@@ -5,6 +5,7 @@ import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.text.internal.Thrown;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -19,7 +20,7 @@ final class StoredIndex<I, V> implements Rows.Source<I, V> {
     private final Bytes id;
     private final @Nullable Supplier<String> machineVersion;
     private @Nullable String version;
-    private boolean unchanged;
+    private List<String> unchangedFrom = List.of();
 
     record Definition<I, V>(String name, KeyCodec<I> keys, Function<V, @Nullable I> keyOf, boolean unique) {}
 
@@ -65,7 +66,7 @@ final class StoredIndex<I, V> implements Rows.Source<I, V> {
             throw new IndexUnavailableException(name()
                     + (now == null || now.obstacle() == IndexProgress.Obstacle.NONE
                             ? " is being built or verified; try again in a moment. A version that keeps its"
-                                    + " keys can declare it unchanged()"
+                                    + " keys can declare unchangedFrom"
                             : " cannot be built; the warning " + Condition.INDEX_FAILED
                                     + " of the members names the row"));
         }
@@ -82,8 +83,14 @@ final class StoredIndex<I, V> implements Rows.Source<I, V> {
         return map.decode(row, stored);
     }
 
-    void declareUnchanged() {
-        unchanged = true;
+    void declareUnchanged(List<String> versions) {
+        unchangedFrom = versions;
+    }
+
+    /** Whether all entries are right, as far as the steps and the machine's declaration tell. */
+    boolean isIntact(IndexProgress stored) {
+        return (stored.phase() == Phase.COMPLETE || stored.intact())
+                && (isOfThisVersion(stored) || unchangedFrom.contains(stored.version()));
     }
 
     /** Null before the engine has begun with this index. */
@@ -116,7 +123,7 @@ final class StoredIndex<I, V> implements Rows.Source<I, V> {
         if (now == null) {
             return map.state.first(KeyRange.all()) == null;
         }
-        return now.phase() == Phase.COMPLETE ? unchanged || isOfThisVersion(now) : unchanged && now.intact();
+        return isIntact(now);
     }
 
     /** The key of the entry for a row; null if it has none. The function sees the value as it is read back. */

@@ -30,7 +30,7 @@ final class TimerQueue {
     private final Schema.Wiring wiring;
 
     TimerQueue(KeyedState own, String name, Codec<?> keys) {
-        Schema.declare(new Schema.Part("timers", name, own, keys, null));
+        Schema.declare("timers", name, own, keys, null);
         this.wiring = Schema.wiringOf(own, name);
         this.deadlines = own.scoped(Bytes.utf8("k"));
         this.queue = own.scoped(Bytes.utf8("t"));

@@ -138,7 +138,7 @@ class ChangedRecordsTest {
         assertThat(warnings()).doesNotContain("holds the component");
 
         assertThatThrownBy(() -> testRelease(List.of(FIRST, machine(Renamed.Account.class, "2"))))
-                .hasMessageContainingAll("Account.cents", "does not read", "converts(\"m\")");
+                .hasMessageContainingAll("Account.cents", "does not read", "converts(\"m\", \"1\")");
     }
 
     @Test

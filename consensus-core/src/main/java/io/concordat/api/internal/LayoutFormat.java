@@ -26,6 +26,11 @@ public final class LayoutFormat {
         return Collections.unmodifiableSortedMap(parts);
     }
 
+    /** Empty unless {@code format} is such a layout. No renaming changes it. */
+    public static String typesIn(Map<String, String> format) {
+        return format.getOrDefault(TYPES, "");
+    }
+
     public static boolean isPart(String part) {
         return part.startsWith(TYPES);
     }

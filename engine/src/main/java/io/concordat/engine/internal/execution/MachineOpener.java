@@ -226,7 +226,8 @@ final class MachineOpener {
                 where,
                 StoredPart.formatOf(part.keys()),
                 StoredPart.formatOf(part.values()),
-                mayGo);
+                mayGo,
+                part.version().get());
     }
 
     /** The outboxes of the machine that was opened last. */

@@ -156,16 +156,25 @@ class IndexTest {
     void oneThatIsDeclaredUnchangedStaysReadableUntilADifferenceIsFound() {
         ScriptedGroup group = new ScriptedGroup(Home.HEAP, indexed(NUMBER));
         fill(group, 2_500);
-        group.activate("2", indexed(NUMBER).andThen(opened -> index.unchanged()));
+        group.activate("2", indexed(NUMBER).andThen(opened -> index.unchangedFrom("1")));
         for (int batch = 0; batch < 8; batch++) {
             assertThat(group.ask(command -> index.count())).isEqualTo("2500");
         }
 
         Function<String, Long> negated = value -> -Long.parseLong(value);
-        group.activate("3", indexed(negated).andThen(opened -> index.unchanged()));
+        group.activate("3", indexed(negated).andThen(opened -> index.unchangedFrom("2")));
         assertThat(group.ask(command -> index.count())).contains("is being built");
         group.settle();
         assertComplete(group, negated);
+    }
+
+    @Test
+    void thatDeclarationDoesNotCoverAnUpgradeFromAnotherVersion() {
+        ScriptedGroup group = new ScriptedGroup(Home.HEAP, indexed(NUMBER));
+        fill(group, 5_000);
+        group.activate("3", indexed(NUMBER).andThen(opened -> index.unchangedFrom("2")));
+
+        assertThat(group.ask(command -> index.count())).contains("is being built");
     }
 
     @Test
@@ -295,7 +304,7 @@ class IndexTest {
         fill(group, 2_500);
         group.activate("2", this::plain);
         group.run(command -> map.put(0L, "-5"));
-        group.activate("1", indexed(NUMBER).andThen(opened -> index.unchanged()));
+        group.activate("1", indexed(NUMBER).andThen(opened -> index.unchangedFrom("1", "2")));
 
         assertThat(group.ask(command -> index.count())).contains("is being built");
         group.settle();

@@ -80,7 +80,12 @@ public final class RecordFormats {
 
     /** What a version has declared needs no line in the file. */
     public synchronized void declares(String version, Schema schema) {
-        Stream.concat(schema.abandoned.stream(), schema.converted.stream())
+        List<String> opened = List.copyOf(versions.keySet());
+        int own = opened.indexOf(version);
+        // A subclass inherits the conversions of earlier versions.
+        Stream<Schema.Part> conversions = schema.converted.stream()
+                .filter(each -> own < 1 || each.version().get().equals(opened.get(own - 1)));
+        Stream.concat(schema.abandoned.stream(), conversions)
                 .map(Schema.Part::name)
                 .flatMap(name -> Stream.of(
                         StoredFormat.ofValues(name, new TreeMap<>()), StoredFormat.ofKeys(name, new TreeMap<>())))

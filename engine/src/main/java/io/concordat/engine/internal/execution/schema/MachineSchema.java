@@ -71,7 +71,8 @@ public final class MachineSchema {
                 && !one.unreadBy(other).isEmpty()
                 && !other.unreadBy(one).isEmpty()) {
             mistakes.add("open() creates " + other + " twice, with codecs that cannot read each other's "
-                    + one.unreadBy(other) + ": give one another name, or declare " + declaration("converts", one));
+                    + one.unreadBy(other) + ": give one another name, or declare "
+                    + declaration("converts", one, ", EARLIER_VERSION"));
         }
     }
 
@@ -108,12 +109,12 @@ public final class MachineSchema {
                         .toList();
                 if (readers.isEmpty() && !part.mayGo() && !part.isAmong(abandoned)) {
                     found.add(lost(part));
-                } else if (!readers.isEmpty() && !part.isAmong(converted)) {
+                } else if (!readers.isEmpty() && !part.isConvertedBy(converted)) {
                     unread(stored.stream().filter(part::sharesHomeWith), readers)
                             .ifPresent(unread -> found.add(part + " holds " + unread
                                     + ", which the new version does not read: keep the old keys, names and types, use"
                                     + " @JsonAlias or @JsonIgnoreProperties, or declare "
-                                    + declaration("converts", part)));
+                                    + declaration("converts", part, ", \"" + part.version() + "\"")));
                 }
             }
         });
@@ -128,7 +129,7 @@ public final class MachineSchema {
         }
         return "the new version does not create " + part
                 + " in open(), and would lose those entries: keep that name, or declare "
-                + declaration("abandons", part);
+                + declaration("abandons", part, "");
     }
 
     /** A version that converts a map creates it with several codecs, and any of them may be the one that stays. */
@@ -139,8 +140,8 @@ public final class MachineSchema {
                 .filter(unread -> !unread.isEmpty());
     }
 
-    private static String declaration(String method, StoredPart part) {
-        return "StateSchema.of(state)." + method + "(\"" + part.name() + "\")";
+    private static String declaration(String method, StoredPart part, String further) {
+        return "StateSchema.of(state)." + method + "(\"" + part.name() + "\"" + further + ")";
     }
 
     private static void refuse(List<String> found) {

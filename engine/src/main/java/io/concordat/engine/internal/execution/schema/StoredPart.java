@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keys as in {@link Codec#describeFormat}, like {@code values}
  * @param mayGo whether it is empty, and its name is computed, as with a map for each customer
+ * @param version as in {@code Schema.Part}
  */
 public record StoredPart(
         String kind,
@@ -24,7 +25,8 @@ public record StoredPart(
         Place place,
         SortedMap<String, String> keys,
         SortedMap<String, String> values,
-        boolean mayGo) {
+        boolean mayGo,
+        String version) {
     private static final SortedMap<String, String> TEXT =
             Collections.unmodifiableSortedMap(new TreeMap<>(Map.of("(value)", "plain text")));
 
@@ -46,6 +48,11 @@ public record StoredPart(
     /** Whether one of these has its name, and a scope that contains it. */
     boolean isAmong(List<StoredPart> declared) {
         return declared.stream().anyMatch(each -> each.name.equals(name) && liesWithin(each.place.prefix));
+    }
+
+    boolean isConvertedBy(List<StoredPart> declared) {
+        return isAmong(
+                declared.stream().filter(each -> each.version.equals(version)).toList());
     }
 
     private boolean liesWithin(Bytes scope) {

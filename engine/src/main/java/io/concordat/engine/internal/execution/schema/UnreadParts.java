@@ -52,7 +52,8 @@ public final class UnreadParts {
 
     private boolean isReadable(String before, String now) {
         if (before.equals("ignored") || now.equals("ignored")) {
-            return true;
+            // Older values may still hold a removed component, so its name cannot be used again.
+            return now.equals("ignored");
         }
         if (isConstant(before) || isConstant(now)) {
             // Values hold the name of a constant, so its position may change.
