@@ -15,11 +15,14 @@ import io.concordat.api.internal.OutboxRead;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.client.internal.session.ClientSession;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -91,6 +94,22 @@ class ConfirmedOutboxTest {
             cluster.await(cluster.submit(GROUP, message)).orThrow();
             assertThat(cluster.millisUntil("it is confirmed", () -> read(leader).contains(message)))
                     .isLessThanOrEqualTo(400);
+        }
+    }
+
+    @Test
+    void aVoterThatIsBehindConfirmsAMessageWithoutASecondRequest() {
+        int leader = start("raft");
+        ClientSession session = cluster.await(cluster.client(GROUP).openSession(Duration.ofMinutes(1), LONG));
+        for (int i = 0; i < 5; i++) {
+            CompletableFuture<Outcome> submitted = session.submit(Bytes.utf8("message " + i), LONG);
+            // The followers learn of the commit later than the client.
+            while (!submitted.isDone()) {
+                cluster.pass(1);
+            }
+            CompletableFuture<Outcome> unused = beginRead(leader);
+            cluster.pass(50);
+            assertThat(read(leader)).hasSize(i + 1);
         }
     }
 

@@ -686,6 +686,7 @@ public final class Replica extends ReplicaLoop {
                 // First, or the protocol would take a bundle that must be ordered again for a copy of these.
                 step(new Event.Applied(index));
                 bundles.applied(index, nextDeadline, entries, newCommands);
+                exchange.applied(index);
                 listener.executed();
                 if (!replayed && index >= epoch.opened().tail().index()) {
                     replayed = true;

@@ -15,6 +15,8 @@ import io.concordat.protocol.AdminRequest;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Message;
 import io.concordat.protocol.SnapshotMark;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /**
@@ -38,6 +40,8 @@ final class StateExchange {
     private final StateStanding standing;
     private final RepairPauses pauses;
     private final SnapshotServer.Sender peers;
+    /** By member, the index that its relay has asked for, and that this one has yet to reach. Confined to the loop. */
+    private final Map<Integer, Long> awaitedByRelays = new TreeMap<>();
 
     /** The parts of the replica that compare, fetch and take snapshots. */
     record Parts(
@@ -109,6 +113,9 @@ final class StateExchange {
         if (message instanceof SnapshotMessage piece && (ours || message instanceof SnapshotMessage.Piece)) {
             replica.post(() -> {
                 if (piece instanceof Fingerprint wanted && wanted.part() == Fingerprint.KEYED_WANTED) {
+                    if (wanted.index() > repair.applier.applied()) {
+                        awaitedByRelays.put(sender, wanted.index());
+                    }
                     answerRelayOf(sender);
                 } else if (piece instanceof Fingerprint theirs) {
                     divergence.received(sender, theirs);
@@ -132,6 +139,17 @@ final class StateExchange {
         }
         if (message instanceof EpochMessage && ours && !epoch.votes()) {
             replica.stepLater(new Event.Received(sender, message));
+        }
+    }
+
+    /** On the loop. */
+    void applied(long index) {
+        for (var awaited = awaitedByRelays.entrySet().iterator(); awaited.hasNext(); ) {
+            Map.Entry<Integer, Long> relay = awaited.next();
+            if (relay.getValue() <= index) {
+                answerRelayOf(relay.getKey());
+                awaited.remove();
+            }
         }
     }
 
