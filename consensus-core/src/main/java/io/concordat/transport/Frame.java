@@ -20,8 +20,8 @@ public record Frame(Kind kind, int group, Bytes header, List<Bytes> payload) {
 
     public int payloadLength() {
         int length = 0;
-        for (Bytes part : payload) {
-            length += part.length();
+        for (int i = 0; i < payload.size(); i++) {
+            length += payload.get(i).length();
         }
         return length;
     }

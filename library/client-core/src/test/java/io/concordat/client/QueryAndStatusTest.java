@@ -16,6 +16,8 @@ import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +51,45 @@ class QueryAndStatusTest {
                 .toByteArray());
         Bytes result = new ByteWriter(12).u32(sessions).u64(newerIndex).toBytes();
         asked.wire().say(Frame.of(Frame.Kind.REPLIES, 0, header, result));
+    }
+
+    @Test
+    void aCallbackThatBlocksHoldsUpOtherAnswersAndNewQueriesOnlyBriefly() throws Exception {
+        whileFirstOfTwoCallbacksBlocks(second -> {
+            CompletableFuture<Outcome> unused = world.client.query(Bytes.utf8("next"), ClientFixture.LONG);
+            world.runtime.run(Duration.ofMillis(5));
+            assertThat(second).isCompletedWithValue(ClientFixture.reply("2"));
+            assertThat(nodes.next().frame().joinedPayload()).isEqualTo(Bytes.utf8("next"));
+        });
+    }
+
+    @Test
+    void aClosedClientEndsItsQueriesWithoutATimerWhileACallbackBlocks() throws Exception {
+        whileFirstOfTwoCallbacksBlocks(second -> {
+            CompletableFuture<Outcome> held = world.client.query(Bytes.utf8("held"), ClientFixture.LONG);
+            world.client.close();
+            world.runtime.run(Duration.ZERO);
+            CompletableFuture<Outcome> late = world.client.query(Bytes.utf8("late"), ClientFixture.LONG);
+            world.runtime.run(Duration.ZERO);
+            assertThat(second).isCompletedWithValue(ClientFixture.reply("2"));
+            ClientFixture.assertRefused(held, "NO_QUORUM");
+            ClientFixture.assertRefused(late, "NO_QUORUM");
+        });
+    }
+
+    /** Both answers arrive together. {@code meanwhile} runs inside the first callback, and gets the second future. */
+    private void whileFirstOfTwoCallbacksBlocks(Consumer<CompletableFuture<Outcome>> meanwhile) throws Exception {
+        CompletableFuture<Outcome> first = world.client.query(Bytes.utf8("a"), ClientFixture.LONG);
+        CompletableFuture<Outcome> second = world.client.query(Bytes.utf8("b"), ClientFixture.LONG);
+        CompletableFuture<Void> checked = first.thenRun(() -> {
+            assertThat(second).isNotDone();
+            meanwhile.accept(second);
+        });
+        world.settle();
+        say(nodes.next(), "", 0, "1");
+        say(nodes.next(), "", 0, "2");
+        world.settle();
+        checked.get(0, TimeUnit.SECONDS);
     }
 
     @Test

@@ -103,6 +103,7 @@ final class QueryAnswers {
                 }
             }
         }
+        rules.sendHeld();
         if (readers != null) {
             readers.submit();
         }

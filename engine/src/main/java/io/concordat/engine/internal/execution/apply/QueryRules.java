@@ -13,11 +13,18 @@ import io.concordat.engine.internal.order.intake.PendingReads.Read;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.transport.Frame;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 
 /** The checks and replies of queries, which are the same with and without readers. Confined to the applying loop. */
 final class QueryRules {
+    /** Replies leave together, so that they share a wake-up and a write to the socket. This bounds their wait. */
+    private static final long MOST_HELD_NANOS = 500_000;
+
+    private static final int MOST_HELD_BYTES = 64 << 10;
+
     private final ClientFrames frames;
     final StateStanding standing;
     private final Clock clock;
@@ -25,6 +32,11 @@ final class QueryRules {
     private final Runnable asked;
     private final CallBooking booking;
     private final SlowQueries slowQueries = new SlowQueries();
+    private final List<Answered> held = new ArrayList<>();
+    private long heldNanos;
+    private long heldBytes;
+
+    private record Answered(Read query, Frame reply, long tookNanos) {}
 
     /** {@code asked} runs for each query that is due. */
     QueryRules(ReplicaEpoch epoch, StateStanding standing, Runnable asked, CallBooking booking) {
@@ -60,7 +72,10 @@ final class QueryRules {
         return true;
     }
 
-    /** Asks the executing instance. Commands wait meanwhile, so only this time limits the number of waiting reads. */
+    /**
+     * Asks the executing instance. Commands wait meanwhile, so only this time limits the number of waiting reads. The
+     * reply may wait for {@link #sendHeld}.
+     */
     void answerHere(Read query, GroupMachine machine) {
         query.stopsWaiting();
         long began = clock.monotonicNanos();
@@ -68,7 +83,19 @@ final class QueryRules {
                 query, machine.appliedIndex(), () -> machine.query(query.from().clientKey(), query.query()));
         long took = clock.monotonicNanos() - began;
         query.took(took);
-        send(query, reply, took);
+        held.add(new Answered(query, reply, took));
+        heldNanos += took;
+        heldBytes += reply.length();
+        if (heldNanos >= MOST_HELD_NANOS || heldBytes >= MOST_HELD_BYTES) {
+            sendHeld();
+        }
+    }
+
+    void sendHeld() {
+        held.forEach(each -> send(each.query, each.reply, each.tookNanos));
+        held.clear();
+        heldNanos = 0;
+        heldBytes = 0;
     }
 
     void book(TimedCall ofReader) {

@@ -194,6 +194,7 @@ final class ReaderQueries {
             rules.refuse(query, ErrorCode.BUSY, "no reader can answer");
         } else if (rules.admits(query, machine.get())) {
             rules.answerHere(query, machine.get());
+            rules.sendHeld();
         }
     }
 

@@ -86,7 +86,9 @@ public final class PendingReads {
 
         /** The machine is about to get it, or it has ended. Any thread. */
         public void stopsWaiting() {
-            caller.notBegun.remove(id);
+            if (!caller.notBegun.isEmpty()) {
+                caller.notBegun.remove(id);
+            }
         }
 
         /** It has held up the applying loop for so long. On that loop. */

@@ -255,7 +255,7 @@ public final class ClientCore implements AutoCloseable {
         CompletableFuture<Answer> answer = new CallFuture<>();
         CompletableFuture<Outcome> outcome = outcome(answer);
         Runnable atVoters = () -> reads.ask(query, read(query, by), answer);
-        context.loop.executeHereWhenIdle(() -> replicas.ask(node, question, by, answer, atVoters));
+        calls.handover.submit(() -> replicas.ask(node, question, by, answer, atVoters));
         return outcome;
     }
 
@@ -323,7 +323,7 @@ public final class ClientCore implements AutoCloseable {
         long by = context.deadline(timeout);
         CompletableFuture<Answer> answer = new CallFuture<>();
         CompletableFuture<Outcome> outcome = outcome(answer);
-        context.loop.executeHereWhenIdle(() -> {
+        calls.handover.submit(() -> {
             if (answersAlone(node)) {
                 // Half of the caller's time is left for the leader.
                 long half = by - (by - context.now()) / 2;
@@ -349,7 +349,7 @@ public final class ClientCore implements AutoCloseable {
         }
         CompletableFuture<Answer> answer = new CallFuture<>();
         CompletableFuture<Outcome> outcome = outcome(answer);
-        context.loop.executeHereWhenIdle(() -> reads.ask(query, read(query, by), answer));
+        calls.handover.submit(() -> reads.ask(query, read(query, by), answer));
         return outcome;
     }
 
@@ -464,6 +464,7 @@ public final class ClientCore implements AutoCloseable {
         if (!context.isClosed()) {
             context.markClosed();
             stopListening.run();
+            calls.handover.close();
             endAll(code, why);
             connections.all().forEach(connection -> connection.drop("CONNECTION_LOST", "closed"));
             wakeUp.cancel();

@@ -216,7 +216,7 @@ public final class Messages {
             }
 
             public ErrorCode error() {
-                return ErrorCode.of(code).orElse(ErrorCode.INTERNAL);
+                return none() ? ErrorCode.INTERNAL : ErrorCode.of(code).orElse(ErrorCode.INTERNAL);
             }
 
             /** Under PBFT only the code is confirmed by several members, so the message is empty. */

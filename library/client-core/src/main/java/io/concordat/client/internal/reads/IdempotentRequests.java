@@ -19,11 +19,12 @@ import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.WakeUp;
 import io.concordat.transport.Frame;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,9 @@ public final class IdempotentRequests {
     private final Router router;
     private final NodeConnections connections;
     private final Backoff backoff;
-    private final SortedMap<Long, Call> calls = new TreeMap<>();
+    /** The oldest first. */
+    private final Map<Long, Call> calls = new LinkedHashMap<>();
+
     private long lastId;
     private int copies;
     /** How long the last read has taken since it was sent. */
@@ -53,10 +56,13 @@ public final class IdempotentRequests {
 
     private final LateAnswers late;
 
+    public final ReadHandover handover;
+
     final ExpectedAnswers expected;
     /** By {@link Call#node}, so that a silent node holds up no other. May be too full until the next {@link #pump}. */
     private final Map<Integer, ReadWindow> windows = new TreeMap<>();
 
+    private final Function<Integer, ReadWindow> newWindow;
     private final WakeUp wakeUp;
 
     private static final class Call {
@@ -137,6 +143,8 @@ public final class IdempotentRequests {
         this.connections = connections;
         this.backoff = new Backoff(context.setup.timeouts().firstBackoff(), context.random);
         this.expected = new ExpectedAnswers(context);
+        this.newWindow = node -> new ReadWindow(expected, ORDERED_AT_ONCE, connectionBytes(node));
+        this.handover = new ReadHandover(context);
         this.late = new LateAnswers(context);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
     }
@@ -307,7 +315,7 @@ public final class IdempotentRequests {
     }
 
     private ReadWindow window(int node) {
-        return windows.computeIfAbsent(node, any -> new ReadWindow(expected, ORDERED_AT_ONCE, connectionBytes(node)));
+        return windows.computeIfAbsent(node, newWindow);
     }
 
     /** The renewal of a lock waits behind the answers in flight, so a slow connection counts as a smaller one. */
@@ -446,6 +454,11 @@ public final class IdempotentRequests {
         remove(call.id);
         if (call.request.own && isRead(call)) {
             call.future.complete(answer); // a further task would wake the loop's thread for each read
+        } else if (isRead(call)) {
+            handover.deliver(
+                    call.future,
+                    () -> call.future.complete(answer),
+                    !window(call.node).isEmpty());
         } else {
             finish(call, () -> call.future.complete(answer));
         }

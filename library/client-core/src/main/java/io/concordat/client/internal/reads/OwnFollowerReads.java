@@ -178,7 +178,7 @@ public final class OwnFollowerReads {
         }
 
         private void finish(Runnable completion) {
-            context.deliver(result, completion);
+            requests.handover.deliver(result, completion, !open.isEmpty());
             if (ofLeader != null && timed != this) {
                 abandon();
             }

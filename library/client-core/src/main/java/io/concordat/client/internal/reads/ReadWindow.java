@@ -47,6 +47,10 @@ final class ReadWindow {
         return reads > 0 && !hasRoomAfter((reads - 1) * answers.bytes());
     }
 
+    boolean isEmpty() {
+        return reads == 0;
+    }
+
     long answerBytes() {
         return reads * answers.bytes();
     }

@@ -210,7 +210,7 @@ public final class ReplicaReads {
             if (failure.none()) {
                 end();
                 context.answeredAt(answer.position());
-                context.deliver(result, () -> result.complete(answer));
+                requests.handover.deliver(result, () -> result.complete(answer), !open.isEmpty());
             } else if (isLong() && isFromChange(failure.error())) {
                 interrupted = true;
                 attempt = null;

@@ -4,6 +4,7 @@ import io.concordat.api.Outcome;
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.client.internal.link.Delivery;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.internal.CallFuture;
@@ -15,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -430,7 +432,7 @@ final class CommandWindow {
      * One submitted command. Future, queue node and state are one object, because there are hundreds of thousands a
      * second. All fields but {@link #older} are confined to the loop once the command has left its {@link Submissions}.
      */
-    static final class PendingCommand extends CallFuture<Outcome> {
+    static final class PendingCommand extends CallFuture<Outcome> implements Delivery.Result {
         final Bytes bytes;
         final long timeout;
         final @Nullable Sequence sequence;
@@ -470,8 +472,13 @@ final class CommandWindow {
             }
         }
 
-        /** Completes the future. This runs the caller's code, so never call it on a loop. */
-        void notifyCaller() {
+        @Override
+        public CompletableFuture<?> future() {
+            return this;
+        }
+
+        @Override
+        public void notifyCaller() {
             Outcome outcome = decided;
             if (outcome != null) {
                 complete(outcome);

@@ -9,6 +9,7 @@ import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.Waiting;
 import io.concordat.client.internal.link.ClientContext;
+import io.concordat.client.internal.link.Delivery;
 import io.concordat.client.internal.link.FlowControl;
 import io.concordat.client.internal.link.GroupConnection;
 import io.concordat.client.internal.link.Messages;
@@ -103,7 +104,7 @@ public final class SessionCore {
         this.awaitsEvents = !receiver.equals(SessionReceiver.NONE);
         this.waiting = receiver.waiting();
         this.events = new EventInbox(receiver.event(), receiver.lost(), context::deliver);
-        this.delivery = new Delivery(context.loop, context::deliver, submissions, this::pump);
+        this.delivery = new Delivery(context.loop, context::deliver, submissions::isEmpty, this::pump);
         this.window = new CommandWindow(context.setup.limits(), held);
         this.flow = context.flow;
         this.pace = new SessionPace(context);

@@ -1,22 +1,22 @@
-package io.concordat.client.internal.session;
+package io.concordat.client.internal.link;
 
-import io.concordat.client.internal.session.CommandWindow.PendingCommand;
-import io.concordat.client.internal.session.CommandWindow.Submissions;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.CallFuture;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
- * Completes the futures of one reply frame: each on the thread that waits for it, or else together in one task.
- * Commands that are submitted in the meantime are held back and become one bundle, except in {@link #deliverLast}. When
- * a callback blocks, further tasks complete the rest. Confined to the loop, except {@link #isUnderWay} and {@link
- * #sendsHere}.
+ * Completes the futures of one reply frame, or of reads that were answered together: each on the thread that waits for
+ * it, or else together in one task. Requests that are submitted in the meantime are held back and leave together,
+ * except in {@link #deliverLast}. When a callback blocks, further tasks complete the rest. Confined to the loop, except
+ * {@link #isUnderWay} and {@link #sendsHere}.
  */
-final class Delivery {
+public final class Delivery {
     /** The longest time for which a callback holds back other commands and results. */
     private static final long TICK_NANOS = 2_000_000;
     /** A frame that takes more ticks has slow callbacks. */
@@ -24,7 +24,7 @@ final class Delivery {
 
     private final Loop loop;
     private final Executor callbacks;
-    private final Submissions submissions;
+    private final BooleanSupplier noneSubmitted;
     private final Pump pump;
     private final List<Run> runs = new ArrayList<>();
     private final AtomicInteger underWay = new AtomicInteger();
@@ -35,30 +35,38 @@ final class Delivery {
 
     private boolean ticking;
 
+    /** A call whose outcome is known. */
+    public interface Result {
+        CompletableFuture<?> future();
+
+        /** Completes the future. This runs the caller's code, so never call it on a loop. */
+        void notifyCaller();
+    }
+
     /** Takes submitted commands and sends what may be sent; runs on the loop. */
-    interface Pump {
+    public interface Pump {
         /** {@code all}: include the commands of callbacks that still run. */
         void pump(boolean all);
     }
 
-    Delivery(Loop loop, Executor callbacks, Submissions submissions, Pump pump) {
+    public Delivery(Loop loop, Executor callbacks, BooleanSupplier noneSubmitted, Pump pump) {
         this.loop = loop;
         this.callbacks = callbacks;
-        this.submissions = submissions;
+        this.noneSubmitted = noneSubmitted;
         this.pump = pump;
     }
 
     /** If so, the commands submitted so far are taken at its end or at the next tick, and need not wake the loop. */
-    boolean isUnderWay() {
+    public boolean isUnderWay() {
         return underWay.get() != 0;
     }
 
     /** Whether each future has a thread that completes it, so that the loop's timers are no longer needed. */
-    boolean isHandedOver() {
+    public boolean isHandedOver() {
         return lastUntaken.get() == 0 && runs.stream().allMatch(Run::allTaken);
     }
 
-    void deliver(List<PendingCommand> decided) {
+    public void deliver(List<? extends Result> decided) {
         if (decided.isEmpty()) {
             return;
         }
@@ -74,14 +82,14 @@ final class Delivery {
      * For a session that has nothing else outstanding. Its next command has no others to wait for, so nothing is held
      * back, and no timer wakes the loop.
      */
-    void deliverLast(List<PendingCommand> decided) {
+    public void deliverLast(List<? extends Result> decided) {
         if (decided.size() != 1 || isUnderWay()) {
             deliver(decided);
             return;
         }
-        PendingCommand only = decided.get(0);
+        Result only = decided.get(0);
         cameAlone.set(true);
-        if (lastUntaken.get() == 0 && CallFuture.handToWaiter(only, only::notifyCaller)) {
+        if (lastUntaken.get() == 0 && CallFuture.handToWaiter(only.future(), only::notifyCaller)) {
             return;
         }
         lastUntaken.incrementAndGet();
@@ -92,8 +100,13 @@ final class Delivery {
     }
 
     /** Whether the last result came alone. True only once for each: the command after it is probably alone too. */
-    boolean sendsHere() {
+    public boolean sendsHere() {
         return cameAlone.getAndSet(false);
+    }
+
+    /** Gives each remaining future a task, so that none needs the loop's timers. */
+    public void handOver() {
+        runs.forEach(run -> run.addTasks(Math.max(0, run.commands.size() - run.next.get())));
     }
 
     private void tickLater() {
@@ -115,7 +128,7 @@ final class Delivery {
 
     /** The futures of one frame. Each task takes the next one until none is left. */
     private final class Run {
-        private final List<PendingCommand> commands;
+        private final List<? extends Result> commands;
         private final AtomicInteger next = new AtomicInteger();
         private final AtomicInteger started = new AtomicInteger();
         private final AtomicInteger completedByWaiters = new AtomicInteger();
@@ -124,7 +137,7 @@ final class Delivery {
         private int ticks;
         private int takenAtLastTick = -1;
 
-        Run(List<PendingCommand> commands) {
+        Run(List<? extends Result> commands) {
             this.commands = commands;
         }
 
@@ -142,10 +155,10 @@ final class Delivery {
             }
         }
 
-        private boolean handToWaiter(PendingCommand command) {
-            return CallFuture.handToWaiter(command, () -> {
+        private boolean handToWaiter(Result command) {
+            return CallFuture.handToWaiter(command.future(), () -> {
                 command.notifyCaller();
-                if (completedByWaiters.incrementAndGet() == commands.size() && end() && !submissions.isEmpty()) {
+                if (completedByWaiters.incrementAndGet() == commands.size() && end() && !noneSubmitted.getAsBoolean()) {
                     // Not on this thread, so that its own next command can still join the bundle.
                     loop.execute(() -> pump.pump(false));
                 }
@@ -194,7 +207,7 @@ final class Delivery {
                     commands.get(i).notifyCaller();
                 }
             } finally {
-                if (end() && !submissions.isEmpty()) {
+                if (end() && !noneSubmitted.getAsBoolean()) {
                     loop.executeHereWhenIdle(() -> pump.pump(false));
                 }
                 if (interrupted) {
