@@ -130,9 +130,12 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // only a shortcut
     public int compareTo(Bytes other) {
-        return Arrays.compareUnsigned(
-                array, offset, offset + length, other.array, other.offset, other.offset + other.length);
+        return this == other
+                ? 0
+                : Arrays.compareUnsigned(
+                        array, offset, offset + length, other.array, other.offset, other.offset + other.length);
     }
 
     @Override
@@ -146,8 +149,13 @@ public final class Bytes implements Comparable<Bytes> {
         int h = hash;
         if (h == 0) {
             h = 1;
-            for (int i = offset; i < offset + length; i++) {
-                h = 31 * h + array[i];
+            int at = offset;
+            // The value of Arrays.hashCode. With four bytes in a step, fewer operations wait for each other.
+            for (; at < offset + length - 3; at += 4) {
+                h = 923_521 * h + (29_791 * array[at] + 961 * array[at + 1] + 31 * array[at + 2] + array[at + 3]);
+            }
+            for (; at < offset + length; at++) {
+                h = 31 * h + array[at];
             }
             hash = h;
         }

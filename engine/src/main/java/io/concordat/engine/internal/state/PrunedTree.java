@@ -49,7 +49,7 @@ public final class PrunedTree {
     }
 
     private boolean isOnAPath(TreeNode node) {
-        Bytes first = Entries.key(node.entries[0]);
+        Bytes first = Entries.key(node.first());
         // A key below all others belongs in the leftmost leaf.
         Bytes key = keys.ceiling(first.equals(lowest) ? Bytes.EMPTY : first);
         return key != null && (following == null || key.compareTo(following) < 0);

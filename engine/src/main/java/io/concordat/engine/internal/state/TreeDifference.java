@@ -35,7 +35,7 @@ final class TreeDifference {
 
     private static void pushParts(Object item, Deque<Object> stack) {
         if (item instanceof TreeNode node) {
-            Object[] parts = node.children == null ? node.entries : node.children;
+            Object[] parts = node instanceof TreeBranch branch ? branch.children : ((TreeLeaf) node).entries;
             for (int i = parts.length - 1; i >= 0; i--) {
                 stack.push(parts[i]);
             }
@@ -49,10 +49,10 @@ final class TreeDifference {
     }
 
     private static Object firstEntry(Object item) {
-        return item instanceof TreeNode node ? node.entries[0] : item;
+        return item instanceof TreeNode node ? node.first() : item;
     }
 
     private static int height(Object item) {
-        return item instanceof TreeNode node ? 1 + (node.children == null ? 0 : height(node.children[0])) : 0;
+        return item instanceof TreeBranch branch ? 1 + height(branch.children[0]) : item instanceof TreeLeaf ? 1 : 0;
     }
 }

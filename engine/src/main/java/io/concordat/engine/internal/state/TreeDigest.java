@@ -27,17 +27,18 @@ final class TreeDigest {
         if (known != null) {
             return known;
         }
-        if (top.children == null) {
+        if (top instanceof TreeLeaf leaf) {
             node.clear().put(LEAF);
-            for (Object entry : top.entries) {
+            for (Object entry : leaf.entries) {
                 add(entry);
             }
         } else {
-            for (TreeNode child : top.children) {
+            TreeNode[] children = ((TreeBranch) top).children;
+            for (TreeNode child : children) {
                 of(child);
             }
             node.clear().put(BRANCH);
-            for (TreeNode child : top.children) {
+            for (TreeNode child : children) {
                 node.put(of(child));
             }
         }

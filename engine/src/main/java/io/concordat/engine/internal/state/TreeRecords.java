@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * A tree as snapshots hold it: a record for each entry, in order. A record is the number of nodes that end before the
@@ -27,8 +26,8 @@ public final class TreeRecords implements RecordCursor {
     /** Begins at the first record. */
     public TreeRecords(TreeState tree) {
         List<TreeNode> down = new ArrayList<>(List.of(tree.top));
-        for (TreeNode[] below = tree.top.children; below != null; below = below[0].children) {
-            down.add(0, below[0]);
+        while (down.get(0) instanceof TreeBranch branch) {
+            down.add(0, branch.children[0]);
         }
         this.path = down.toArray(new TreeNode[0]);
         this.positions = new int[path.length];
@@ -42,12 +41,12 @@ public final class TreeRecords implements RecordCursor {
 
     @Override
     public Bytes key() {
-        return Entries.key(path[0].entries[positions[0]]);
+        return Entries.key(((TreeLeaf) path[0]).entries[positions[0]]);
     }
 
     @Override
     public Bytes value() {
-        return Entries.value(path[0].entries[positions[0]]);
+        return Entries.value(((TreeLeaf) path[0]).entries[positions[0]]);
     }
 
     @Override
@@ -58,12 +57,12 @@ public final class TreeRecords implements RecordCursor {
     @Override
     public void advance() {
         ended = 0;
-        while (ended < path.length && ++positions[ended] == path[ended].entries.length) {
+        while (ended < path.length && ++positions[ended] == path[ended].width()) {
             positions[ended++] = 0;
         }
         over = ended == path.length;
         for (int level = ended; !over && level > 0; level--) {
-            path[level - 1] = Objects.requireNonNull(path[level].children)[positions[level]];
+            path[level - 1] = ((TreeBranch) path[level]).children[positions[level]];
         }
     }
 

@@ -62,13 +62,13 @@ class TreeStateTest {
     }
 
     private static int height(TreeNode node) {
-        return node.children == null ? 1 : 1 + height(node.children[0]);
+        return node instanceof TreeBranch branch ? 1 + height(branch.children[0]) : 1;
     }
 
     private static long unhashed(TreeNode node) {
         long below = 0;
-        for (int i = 0; node.children != null && i < node.children.length; i++) {
-            below += unhashed(node.children[i]);
+        for (int i = 0; node instanceof TreeBranch branch && i < branch.width(); i++) {
+            below += unhashed(branch.children[i]);
         }
         return below + (node.hash == null ? 1 : 0);
     }

@@ -28,12 +28,13 @@ class UnsharedHeapTest {
 
     private static Set<Object> objectsBelow(TreeNode node) {
         Set<Object> all = Collections.newSetFromMap(new IdentityHashMap<>());
-        Collections.addAll(all, node.entries);
-        if (node.children != null) {
-            for (TreeNode child : node.children) {
+        if (node instanceof TreeBranch branch) {
+            for (TreeNode child : branch.children) {
                 all.add(child);
                 all.addAll(objectsBelow(child));
             }
+        } else {
+            Collections.addAll(all, ((TreeLeaf) node).entries);
         }
         return all;
     }
