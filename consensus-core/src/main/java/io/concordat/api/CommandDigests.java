@@ -67,7 +67,8 @@ final class CommandDigests<Q> {
     }
 
     static Bytes digest(String text, Bytes more) {
-        Bytes sized = new ByteWriter(64).sized(Bytes.utf8(text)).toBytes();
+        Bytes utf8 = Bytes.utf8(text);
+        Bytes sized = new ByteWriter(Integer.BYTES + utf8.length()).sized(utf8).toBytes();
         return Hash.of(sized, more).bytes().slice(0, BYTES);
     }
 }

@@ -39,6 +39,8 @@ final class ExpiringEntries {
     private final String name;
     private final long retentionNanos;
 
+    private record Ends(long first, long last) {}
+
     ExpiringEntries(KeyedState state, String name, long retentionNanos) {
         this.entries = PartScope.REQUESTS.in(state, name);
         this.queue = PartScope.REQUEST_QUEUE.in(state, name);
@@ -64,15 +66,16 @@ final class ExpiringEntries {
     void add(Bytes key, Bytes value, long now, EngineCall call) {
         if (queue instanceof ReadAhead pages && entries instanceof ReadAhead keys) {
             loadAhead(pages.cursor(ENDS), keys, now);
-            entries.put(key, Bytes.concat(u64(now), value));
+            entries.put(key, timed(now, value, Bytes.EMPTY));
             return;
         }
-        Bytes oldest = queue.get(u64(firstPage()));
+        Ends ends = ends();
+        Bytes oldest = queue.get(u64(ends.first));
         if (oldest != null && hasExpired(oldest, now)) {
             sweepFirstPage(now);
         }
-        entries.put(key, Bytes.concat(u64(now), value));
-        enqueue(key, now);
+        entries.put(key, timed(now, value, Bytes.EMPTY));
+        enqueue(key, now, ends.last);
         // A refusal would undo the sweep too. So it continues until the command fits, or it frees nothing more.
         long before = Long.MAX_VALUE;
         for (long excess = call.excessGrowth(); excess > 0 && excess < before; excess = call.excessGrowth()) {
@@ -83,9 +86,10 @@ final class ExpiringEntries {
 
     /** All rehearsals of a batch would sweep the same page. Instead, each takes further pages that expire soon. */
     private void loadAhead(AtomicLong cursor, ReadAhead keys, long now) {
-        long first = firstPage();
+        Ends ends = ends();
+        long first = ends.first;
         // Enough for this batch and the next. A longer lead would only be lost to the next compaction.
-        long end = Math.min(lastPage(), first + Math.min(MOST_PAGES_AHEAD, LEAST_PAGES_AHEAD + 2L * keys.commands()));
+        long end = Math.min(ends.last, first + Math.min(MOST_PAGES_AHEAD, LEAST_PAGES_AHEAD + 2L * keys.commands()));
         for (int i = 0; i < PAGES_PER_REHEARSAL; i++) {
             long next = cursor.accumulateAndGet(first, Math::max);
             Bytes page = next < end ? queue.get(u64(next)) : null;
@@ -100,19 +104,19 @@ final class ExpiringEntries {
         }
     }
 
-    private void enqueue(Bytes key, long now) {
-        long last = lastPage();
-        Bytes page = queue.get(u64(last));
-        Bytes longer = Bytes.concat(u64(now), page == null ? Bytes.EMPTY : withoutTime(page), key);
-        queue.put(u64(last), longer);
+    private void enqueue(Bytes key, long now, long last) {
+        Bytes number = u64(last);
+        Bytes page = queue.get(number);
+        Bytes longer = timed(now, page == null ? Bytes.EMPTY : withoutTime(page), key);
+        queue.put(number, longer);
         if (longer.length() == FULL_PAGE) {
-            setEnds(firstPage(), last + 1);
+            setEnds(ends().first, last + 1);
         }
     }
 
     private void sweepFirstPage(long now) {
-        long first = firstPage();
-        Bytes page = queue.get(u64(first));
+        Ends ends = ends();
+        Bytes page = queue.get(u64(ends.first));
         if (page == null) {
             return;
         }
@@ -125,9 +129,9 @@ final class ExpiringEntries {
             }
         }
         if (hasExpired(page, now)) {
-            queue.remove(u64(first));
-            if (first < lastPage()) {
-                setEnds(first + 1, lastPage());
+            queue.remove(u64(ends.first));
+            if (ends.first < ends.last) {
+                setEnds(ends.first + 1, ends.last);
             }
         }
     }
@@ -136,18 +140,21 @@ final class ExpiringEntries {
         return now - timed.u64(0) >= retentionNanos;
     }
 
-    private long firstPage() {
+    private Ends ends() {
         Bytes ends = queue.get(ENDS);
-        return ends == null ? 0 : ends.u64(0);
-    }
-
-    private long lastPage() {
-        Bytes ends = queue.get(ENDS);
-        return ends == null ? 0 : ends.u64(Long.BYTES);
+        return ends == null ? new Ends(0, 0) : new Ends(ends.u64(0), ends.u64(Long.BYTES));
     }
 
     private void setEnds(long first, long last) {
         queue.put(ENDS, Bytes.concat(u64(first), u64(last)));
+    }
+
+    private static Bytes timed(long now, Bytes value, Bytes more) {
+        return new ByteWriter(Long.BYTES + value.length() + more.length())
+                .u64(now)
+                .raw(value)
+                .raw(more)
+                .toBytes();
     }
 
     private static Bytes withoutTime(Bytes timed) {
