@@ -32,14 +32,14 @@ final class ChangeRecorder {
 
     void add(Bytes command, Bytes reply) {
         if (feed != null) {
-            // A slice would keep its whole array in memory.
-            changes.add(new Change(command.compact(), reply.compact()));
+            // The command lies in its batch. The reply may be a slice of an array that the machine uses again.
+            changes.add(new Change(command, reply.compact()));
         }
     }
 
     /** A change that the machine has published itself, and that is therefore not in the log. */
     void addPublished(Change change) {
-        add(change.command(), change.reply());
+        add(change.command().compact(), change.reply());
         if (inspector != null) {
             published.add(change);
         }

@@ -46,7 +46,11 @@ final class PackedChanges {
         this.clusterNanos = batch.clusterNanos();
         this.withoutCommand = withoutCommand;
         long bytes = BATCH_BYTES;
-        ByteWriter out = new ByteWriter(64);
+        long packed = 0;
+        for (Change change : batch.changes()) {
+            packed += packedBytes(change.command()) + packedBytes(change.reply());
+        }
+        ByteWriter out = new ByteWriter((int) Math.min(packed, MOST_COPIED_BYTES));
         List<Bytes> others = new ArrayList<>();
         for (Change change : batch.changes()) {
             pack(change.command(), out, others);
@@ -60,12 +64,17 @@ final class PackedChanges {
         this.shared = List.copyOf(others);
     }
 
+    private static int packedBytes(Bytes value) {
+        return 1 + (value.length() < LARGE ? value.length() : 0);
+    }
+
     private static void pack(Bytes value, ByteWriter out, List<Bytes> others) {
         if (value.length() < LARGE && out.size() < MOST_COPIED_BYTES) {
             out.u8(value.length()).raw(value);
         } else {
             out.u8(LARGE);
-            others.add(value);
+            // A slice would keep its whole array in memory.
+            others.add(value.compact());
         }
     }
 
