@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.machines.Table;
+import io.concordat.simulation.internal.machines.TableWorkload;
 import io.concordat.simulation.internal.plan.ChangeKind;
 import io.concordat.simulation.internal.plan.HandoverStep;
+import io.concordat.simulation.internal.plan.SimulationPlan;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.simulation.internal.world.Configurations;
 import java.util.List;
@@ -23,8 +26,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class RemovedGroupsTest {
     private static ScriptedChanges withOneTenant(String protocol) {
-        ScriptedChanges script = ScriptedChanges.withGroups(
-                plan(protocol).with(plan -> plan.changes = Set.of(ChangeKind.REMOVE_GROUP)), 1);
+        return withOneTenant(plan(protocol));
+    }
+
+    private static ScriptedChanges withOneTenant(SimulationPlan plan) {
+        ScriptedChanges script =
+                ScriptedChanges.withGroups(plan.with(each -> each.changes = Set.of(ChangeKind.REMOVE_GROUP)), 1);
         script.change(next -> created(next.withType(Configurations.TYPE, "0")));
         script.pass(1_000);
         return script;
@@ -61,6 +68,29 @@ class RemovedGroupsTest {
         assertThat(away.leftovers()).containsExactly(1);
         script.cluster.nodes.forEach(SimulatedNode::start);
         script.change(RemovedGroupsTest::created);
+        script.heals();
+    }
+
+    @Test
+    void aStoreThatHasOutlivedItsDiskStaysUntilTheOperatorDiscardsTheOtherLog() {
+        TableWorkload table = new TableWorkload(
+                new Table(Table.Home.KEYED_STORE, 24, 16, false, 0.2, Long.MAX_VALUE), Workload.registers());
+        ScriptedChanges script = withOneTenant(plan("raft").with(each -> {
+            each.workload = table.workload();
+            each.perMember = table::machinesOfOneMember;
+        }));
+        script.renew();
+        script.pass(1_000);
+        SimulatedNode node = script.cluster.node(3);
+        node.crash();
+        node.disk.wipe();
+        node.lostState();
+        node.start();
+        script.until("the node has its state again", node::intact);
+        script.change(RemovedGroupsTest::removed);
+        script.pass(1_000);
+        assertThat(node.leftovers()).containsExactly(1);
+        assertThat(script.cluster.node(1).leftovers()).isEmpty();
         script.heals();
     }
 

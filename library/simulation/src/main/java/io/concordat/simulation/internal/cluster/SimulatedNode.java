@@ -13,9 +13,11 @@ import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.host.ReplicaHost;
 import io.concordat.engine.internal.log.RecordLog;
+import io.concordat.engine.internal.log.disk.InMemoryFolder;
 import io.concordat.engine.internal.state.snapshot.DamagedStateException;
 import io.concordat.engine.internal.state.snapshot.Manifest;
 import io.concordat.engine.internal.state.snapshot.SnapshotStore;
+import io.concordat.engine.internal.state.snapshot.StoreTraces;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.machine.internal.MachineOnDisk;
@@ -246,6 +248,22 @@ public final class SimulatedNode {
         return disk.groups().stream()
                 .filter(world.decisions.newest()::hasRemoved)
                 .toList();
+    }
+
+    /**
+     * A durable store outlives a lost disk, and then stays when its group is removed. So an operator stops the node,
+     * runs {@code concordat discard other-log}, and starts it again.
+     */
+    public void discardOtherLog() {
+        List<InMemoryFolder> keeping = disk.groupsWithFiles().stream()
+                .map(disk::folder)
+                .filter(folder -> folder.list().contains(StoreTraces.KEPT))
+                .toList();
+        if (hasLostState && !leftovers().isEmpty() && !keeping.isEmpty()) {
+            crash();
+            keeping.forEach(folder -> folder.delete(StoreTraces.KEPT));
+            start();
+        }
     }
 
     /** Whether its transport lets {@code other} connect. */

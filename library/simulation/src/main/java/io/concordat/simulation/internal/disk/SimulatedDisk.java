@@ -179,7 +179,7 @@ public final class SimulatedDisk {
         return groups;
     }
 
-    SortedSet<Integer> groupsWithFiles() {
+    public SortedSet<Integer> groupsWithFiles() {
         SortedSet<Integer> groups = new TreeSet<>(slots.keySet());
         groups.addAll(folders.keySet());
         return groups;

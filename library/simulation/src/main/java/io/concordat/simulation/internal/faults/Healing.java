@@ -186,6 +186,7 @@ public final class Healing {
                 () -> last[0] instanceof Outcome.Refused refused
                         && refused.message().contains("was removed"),
                 () -> "a read of the removed group " + group + " has " + last[0]);
+        nodes().forEach(SimulatedNode::discardOtherLog);
         await(
                 "removed-groups-leave-nothing",
                 () -> nodes().stream().noneMatch(node -> node.leftovers().contains(group)),
