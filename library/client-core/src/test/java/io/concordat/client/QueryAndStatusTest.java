@@ -77,6 +77,26 @@ class QueryAndStatusTest {
         });
     }
 
+    @Test
+    void aThreadThatWaitsGetsItsAnswerWhileAnEarlierCallbackBlocks() throws Exception {
+        CompletableFuture<Outcome> first = world.client.query(Bytes.utf8("a"), ClientFixture.LONG);
+        CompletableFuture<Outcome> second = world.client.query(Bytes.utf8("b"), ClientFixture.LONG);
+        CompletableFuture<Outcome> got = new CompletableFuture<>();
+        Thread waiter = new Thread(() -> got.complete(second.join()));
+        waiter.setDaemon(true);
+        waiter.start();
+        while (waiter.getState() != Thread.State.WAITING) {
+            Thread.onSpinWait();
+        }
+        CompletableFuture<Outcome> seen =
+                first.thenApply(any -> got.orTimeout(1, TimeUnit.MINUTES).join());
+        world.settle();
+        say(nodes.next(), "", 0, "1");
+        say(nodes.next(), "", 0, "2");
+        world.settle();
+        assertThat(seen).isCompletedWithValue(ClientFixture.reply("2"));
+    }
+
     /** Both answers arrive together. {@code meanwhile} runs inside the first callback, and gets the second future. */
     private void whileFirstOfTwoCallbacksBlocks(Consumer<CompletableFuture<Outcome>> meanwhile) throws Exception {
         CompletableFuture<Outcome> first = world.client.query(Bytes.utf8("a"), ClientFixture.LONG);

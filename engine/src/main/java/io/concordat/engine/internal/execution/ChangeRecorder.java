@@ -32,7 +32,7 @@ final class ChangeRecorder {
 
     void add(Bytes command, Bytes reply) {
         if (feed != null) {
-            // The command lies in its batch. The reply may be a slice of an array that the machine uses again.
+            // The command is never changed, but the reply may be a slice of an array that the machine uses again.
             changes.add(new Change(command, reply.compact()));
         }
     }

@@ -16,8 +16,8 @@ public abstract class FrozenState implements View {
     public static final int ENTRY_OVERHEAD = 160;
 
     /**
-     * The most that a small entry of a tree takes beside key and value: 24 bytes in its array, and 41 for its part of
-     * the narrowest nodes and their hashes, without compressed pointers.
+     * The most that a small entry of a tree takes beside key and value: 24 bytes in its array, and at most 41 for its
+     * part of the narrowest nodes and their hashes, without compressed pointers.
      */
     public static final int SMALL_ENTRY_OVERHEAD = 65;
 

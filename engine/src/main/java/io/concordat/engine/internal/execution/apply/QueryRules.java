@@ -20,7 +20,10 @@ import java.util.function.Supplier;
 
 /** The checks and replies of queries, which are the same with and without readers. Confined to the applying loop. */
 final class QueryRules {
-    /** Replies leave together, so that they share a wake-up and a write to the socket. This bounds their wait. */
+    /**
+     * Replies leave together, so that they share a wake-up and a write to the socket. They wait for this time and one
+     * more query, as they would if that query had arrived first.
+     */
     private static final long MOST_HELD_NANOS = 500_000;
 
     private static final int MOST_HELD_BYTES = 64 << 10;
@@ -79,8 +82,12 @@ final class QueryRules {
     void answerHere(Read query, GroupMachine machine) {
         query.stopsWaiting();
         long began = clock.monotonicNanos();
+        // A copy, because the machine may use its array again for the next query, which may be another client's.
         Frame reply = replyTo(
-                query, machine.appliedIndex(), () -> machine.query(query.from().clientKey(), query.query()));
+                query,
+                machine.appliedIndex(),
+                () -> Bytes.wrap(
+                        machine.query(query.from().clientKey(), query.query()).toArray()));
         long took = clock.monotonicNanos() - began;
         query.took(took);
         held.add(new Answered(query, reply, took));

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
  * {@link #isUnderWay} and {@link #sendsHere}.
  */
 public final class Delivery {
-    /** The longest time for which a callback holds back other commands and results. */
+    /** A callback holds back new requests for one tick, and a blocked one holds back other results for two. */
     private static final long TICK_NANOS = 2_000_000;
     /** A frame that takes more ticks has slow callbacks. */
     private static final int SLOW_TICKS = 25;

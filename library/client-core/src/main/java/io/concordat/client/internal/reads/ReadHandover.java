@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Passes reads from their callers to the client's loop, and their answers back. Waking a thread costs more than a small
  * read, so answers that arrive together share a {@link Delivery}, and the reads that their callers submit meanwhile
- * leave together. A single read, and one whose thread waits for it, is never held. Confined to the loop, except {@link
+ * leave together. A single answer, and one for which a thread waits, is never held. Confined to the loop, except {@link
  * #submit}.
  */
 public final class ReadHandover {
@@ -64,7 +64,7 @@ public final class ReadHandover {
     void deliver(CompletableFuture<?> future, Runnable completion, boolean othersAwaited) {
         if (closed || (answered.isEmpty() && !othersAwaited)) {
             context.deliver(future, completion);
-        } else if (!answered.isEmpty() || !CallFuture.handToWaiter(future, completion)) {
+        } else if (!CallFuture.handToWaiter(future, completion)) {
             answered.add(new Answered(future, completion));
             if (answered.size() == 1) {
                 // Behind the answers that have arrived already.
