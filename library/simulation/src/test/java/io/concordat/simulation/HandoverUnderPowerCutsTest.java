@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,10 @@ class HandoverUnderPowerCutsTest {
         for (long effects = 0; effects < 4; effects++) {
             met.addAll(switchWithAPowerCut(HandoverStep.SWITCHING, effects));
         }
+        // It may have none while its write waits for the sync.
+        met.addAll(switchWithAPowerCut(
+                HandoverStep.SWITCHING,
+                (script, node) -> script.cluster.time.after(0, null, Activity.FAULT, () -> cutPower(node))));
         assertThat(starts).isNotEmpty().noneMatch(start -> start.contains("StateLoss"));
         assertThat(met)
                 .contains(
@@ -108,11 +113,18 @@ class HandoverUnderPowerCutsTest {
 
     /** Returns what the faults have met. */
     private Set<String> switchWithAPowerCut(HandoverStep from, long effects) {
+        return switchWithAPowerCut(
+                from, (script, node) -> node.incarnation().crashAfter(effects, () -> cutPower(node)));
+    }
+
+    private static void cutPower(SimulatedNode node) {
+        node.cutPower();
+        node.restartLater(ScriptedChanges.MILLI, ScriptedChanges.MILLI);
+    }
+
+    private Set<String> switchWithAPowerCut(HandoverStep from, BiConsumer<ScriptedChanges, SimulatedNode> arm) {
         ScriptedChanges script = traced(plan("raft", 4, Map.of("snapshot.every-commands", "2")));
-        script.atFirst(from, node -> node.incarnation().crashAfter(effects, () -> {
-            node.cutPower();
-            node.restartLater(ScriptedChanges.MILLI, ScriptedChanges.MILLI);
-        }));
+        script.atFirst(from, node -> arm.accept(script, node));
 
         script.change(next -> next.withProtocol("pbft"));
 
