@@ -54,6 +54,22 @@ class SlowLinkTest {
         assertThat(askedWithin(world, ONE_ATTEMPT)).containsExactly(leader);
     }
 
+    @Test
+    void aReadThatHadNoTimeLeftDoesNotMakeTheNextOneRepeatAtOnce() {
+        ClientFixture world = new ClientFixture();
+        int leader = request(world, false);
+        world.nodes.inTransit.add(leader);
+        CompletableFuture<Outcome> late = world.client.query(Bytes.utf8("late"), Duration.ZERO);
+        world.settle();
+        assertThat(late)
+                .isCompletedWithValueMatching(outcome -> outcome.toString().contains("slow link"));
+        world.nodes.inTransit.clear();
+
+        CompletableFuture<?> unused = world.client.query(Bytes.utf8("next"), TIMEOUT);
+
+        assertThat(askedWithin(world, ONE_ATTEMPT.dividedBy(2))).containsExactly(leader);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aFormerLeaderThatTricklesDoesNotKeepTheRequest(boolean read) {

@@ -13,7 +13,8 @@ package io.concordat.client.internal.link;
  * together. Random pauses let the clients take turns. Confined to the client's loop.
  */
 public final class LateAnswers {
-    private static final int FIRST_BYTES = 4 * TransferTime.LEAST_MEASURED_BYTES;
+    /** What may be awaited at once after {@link #startAgain}. */
+    public static final int FIRST_BYTES = 4 * TransferTime.LEAST_MEASURED_BYTES;
 
     /** An answer has queued if it is slower than the fastest one by this part of the timeout. */
     private static final int PARTS_OF_TIMEOUT = 10;

@@ -607,7 +607,7 @@ public final class IdempotentRequests {
             late.missed(call.sentAt, call.timeout());
             late.startAgain(call.timeout());
             if (expected.bytes() < TransferTime.LEAST_MEASURED_BYTES) {
-                expected.assume((long) late.mostBytes());
+                expected.assume(LateAnswers.FIRST_BYTES);
             }
             expected.keep();
             answerNanos = context.now() - call.sentAt;
