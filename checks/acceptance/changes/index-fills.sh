@@ -42,5 +42,7 @@ start "$LEADER" -again
 RESULT=$(grep '^{' "$STATE/load.out")
 expect "the index was being filled when the leader was killed" jq -e .fillingAtKill <<< "$RESULT"
 expect "the index has every job once" jq -e '.indexed == .submitted' <<< "$RESULT"
+# The killed member may have no snapshot yet, and then executes all jobs again.
+for ((jobs = 200000; jobs < JOBS; jobs += 200000)); do soon queue_reports true && break; done
 expect "all members have the same state" soon queue_reports "length == ${#NODES[@]} and (map(.stateHash) | unique | length == 1 and .[0] != null)"
 finish "$RESULT"
