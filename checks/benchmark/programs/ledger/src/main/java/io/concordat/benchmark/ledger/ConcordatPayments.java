@@ -32,7 +32,10 @@ public final class ConcordatPayments implements Bank {
         PaymentsLoad.serve(() -> {
             Node node = ConcordatLedger.start(arguments, List.of(GROUP), Concordat.onDisk(Payments::new));
             Inbox inbox = new Inbox(Path.of(arguments[0]).resolveSibling("inbox"));
-            var unused = Payments.RELAY.trustingMembers().start(node, GROUP, MESSAGES_PER_DELIVERY, inbox::receive);
+            // Only PBFT's members get a directory and no peers. An older release runs Raft, and may lack this call.
+            boolean pbft = arguments.length == 1;
+            var relay = pbft ? Payments.RELAY.trustingMembers() : Payments.RELAY;
+            var unused = relay.start(node, GROUP, MESSAGES_PER_DELIVERY, inbox::receive);
             return new ConcordatPayments(node, inbox);
         });
     }
