@@ -25,7 +25,6 @@ public final class Bytes implements Comparable<Bytes> {
     private final byte[] array;
     private final int offset;
     private final int length;
-    private int hash;
 
     private Bytes(byte[] array, int offset, int length) {
         this.array = array;
@@ -146,18 +145,15 @@ public final class Bytes implements Comparable<Bytes> {
 
     @Override
     public int hashCode() {
-        int h = hash;
-        if (h == 0) {
-            h = 1;
-            int at = offset;
-            // The value of Arrays.hashCode. With four bytes in a step, fewer operations wait for each other.
-            for (; at < offset + length - 3; at += 4) {
-                h = 923_521 * h + (29_791 * array[at] + 961 * array[at + 1] + 31 * array[at + 2] + array[at + 3]);
-            }
-            for (; at < offset + length; at++) {
-                h = 31 * h + array[at];
-            }
-            hash = h;
+        // Not cached, because that field would make each of the many slices a third larger.
+        int h = 1;
+        int at = offset;
+        // The value of Arrays.hashCode. With four bytes in a step, fewer operations wait for each other.
+        for (; at < offset + length - 3; at += 4) {
+            h = 923_521 * h + (29_791 * array[at] + 961 * array[at + 1] + 31 * array[at + 2] + array[at + 3]);
+        }
+        for (; at < offset + length; at++) {
+            h = 31 * h + array[at];
         }
         return h;
     }

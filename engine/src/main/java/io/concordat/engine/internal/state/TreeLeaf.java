@@ -55,10 +55,10 @@ final class TreeLeaf extends TreeNode {
 
     @Override
     TreeNode changed(TreeEdits edits, long start) {
-        Object[] now = entries;
-        do {
-            now = edits.takeInto(now, start);
-        } while (takesNext(edits, now.length, start, now.length));
+        Object[] now = edits.takeInto(entries, true, start);
+        while (takesNext(edits, now.length, start, now.length)) {
+            now = edits.takeInto(now, false, start);
+        }
         return new TreeLeaf(now);
     }
 

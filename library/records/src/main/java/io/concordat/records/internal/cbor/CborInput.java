@@ -72,10 +72,16 @@ public final class CborInput {
 
     /** Passes over these bytes if they come next. */
     public boolean skip(Bytes expected) {
-        boolean found = expected.length() <= bytes.length() - at
-                && bytes.slice(at, expected.length()).equals(expected);
-        at += found ? expected.length() : 0;
-        return found;
+        if (expected.length() > bytes.length() - at) {
+            return false;
+        }
+        for (int i = 0; i < expected.length(); i++) {
+            if (bytes.get(at + i) != expected.get(i)) {
+                return false;
+            }
+        }
+        at += expected.length();
+        return true;
     }
 
     /** The first byte of the last head. */

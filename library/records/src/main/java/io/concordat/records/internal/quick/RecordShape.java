@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A record as a map of its components in alphabetical order, without those that are null or empty optionals. */
 public final class RecordShape implements Shape {
+    /** A call without an array would create one. */
+    private static final Object[] NO_ARGUMENTS = {};
+
     private final Constructor<?> constructor;
     private final List<Component> components = new ArrayList<>();
 
@@ -49,7 +52,7 @@ public final class RecordShape implements Shape {
         out.u8(CborInput.OPEN_MAP);
         @Nullable Object[] copies = new Object[components.size()];
         for (Component component : components) {
-            Object part = component.accessor.invoke(value);
+            Object part = component.accessor.invoke(value, NO_ARGUMENTS);
             boolean present = !Objects.equals(component.missing(), part);
             Object copy =
                     present && part != null ? component.shape.write(part, out.raw(component.key), depth + 1) : part;
