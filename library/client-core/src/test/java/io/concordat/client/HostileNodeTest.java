@@ -128,7 +128,7 @@ class HostileNodeTest {
                 target[random.nextInt(target.length)] ^= (byte) (1 << random.nextInt(8));
             }
             try {
-                Answer.decode(Frame.of(frame.kind(), 0, Bytes.wrap(header), Bytes.wrap(payload)), Limits.DEFAULTS);
+                Answer.decodeAll(Frame.of(frame.kind(), 0, Bytes.wrap(header), Bytes.wrap(payload)), Limits.DEFAULTS);
             } catch (MalformedException e) {
                 malformed++;
             }

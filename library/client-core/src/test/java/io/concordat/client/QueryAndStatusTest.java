@@ -7,13 +7,16 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.client.internal.change.Administration;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.Frame;
+import io.concordat.transport.internal.QueryFrames;
 import io.concordat.transport.wire.ClientWire;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -95,6 +98,54 @@ class QueryAndStatusTest {
         say(nodes.next(), "", 0, "2");
         world.settle();
         assertThat(seen).isCompletedWithValue(ClientFixture.reply("2"));
+    }
+
+    @Test
+    void smallQueriesShareAFrameOnceTheMemberHasSaidThatItTakesOne() throws Exception {
+        List<String> queries = List.of("a", "b", "c".repeat(20_000), "d", "e");
+        queries.forEach(this::ask);
+        world.settle();
+        assertThat(nodes.arrived).hasSize(5);
+        while (!nodes.arrived.isEmpty()) {
+            echo(nodes.next());
+        }
+        world.settle();
+
+        List<CompletableFuture<Outcome>> outcomes =
+                queries.stream().map(this::ask).toList();
+        world.settle();
+        List<Integer> counts = new ArrayList<>();
+        while (!nodes.arrived.isEmpty()) {
+            counts.add(echo(nodes.next()));
+        }
+        world.settle();
+        assertThat(counts).containsExactly(2, 1, 2);
+        assertThat(outcomes.stream().map(outcome -> outcome.getNow(null)))
+                .containsExactlyElementsOf(
+                        queries.stream().map(ClientFixture::reply).toList());
+    }
+
+    private CompletableFuture<Outcome> ask(String query) {
+        return world.client.query(Bytes.utf8(query), ClientFixture.LONG);
+    }
+
+    /** Answers each query with itself, in one frame, and returns their number. */
+    private static int echo(FakeNodes.Arrived asked) throws Exception {
+        List<QueryFrames.Answer> answers = QueryFrames.questions(asked.frame()).stream()
+                .map(each -> new QueryFrames.Answer(each.header().getId(), each.query()))
+                .toList();
+        boolean shared = answers.size() > 1;
+        Bytes header = Protobuf.encode(ClientWire.QueryReply.newBuilder()
+                .setId(answers.get(0).id())
+                .setTakesShared(true)
+                .setShared(shared));
+        asked.wire()
+                .say(Frame.of(
+                        Frame.Kind.QUERY_REPLY,
+                        0,
+                        header,
+                        shared ? QueryFrames.encode(answers, 0) : answers.get(0).bytes()));
+        return answers.size();
     }
 
     /** Both answers arrive together. {@code meanwhile} runs inside the first callback, and gets the second future. */

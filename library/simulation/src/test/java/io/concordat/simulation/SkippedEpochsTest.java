@@ -245,7 +245,8 @@ class SkippedEpochsTest {
 
                     @Override
                     public void received(Frame frame) {
-                        if (passes.test(assertDoesNotThrow(() -> Messages.Answer.decode(frame, cluster.limits)))) {
+                        if (assertDoesNotThrow(() -> Messages.Answer.decodeAll(frame, cluster.limits)).stream()
+                                .allMatch(passes)) {
                             listener.received(frame);
                         }
                     }

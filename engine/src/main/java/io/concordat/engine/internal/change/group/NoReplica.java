@@ -15,6 +15,7 @@ import io.concordat.protocol.AdminRequest;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
 import io.concordat.transport.internal.ProofFrames;
+import io.concordat.transport.internal.QueryFrames;
 import io.concordat.transport.wire.ClientWire;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.Map;
@@ -66,14 +67,15 @@ public final class NoReplica {
             ClientConnection client, Frame frame, long epoch, ClientFrames.Refusal why, Supplier<StatusReply> status) {
         ClientFrames frames = new ClientFrames(frame.group(), epoch);
         try {
+            if (frame.kind() == Frame.Kind.QUERY) {
+                QueryFrames.questions(frame)
+                        .forEach(each ->
+                                client.send(frames.noAnswer(each.header().getId(), why)));
+                return;
+            }
             client.send(
                     switch (frame.kind()) {
                         case BUNDLE -> frames.refused(Bundle.decode(frame.joinedPayload(), EpochRecords.ANY_SIZE), why);
-                        case QUERY ->
-                            frames.noAnswer(
-                                    Protobuf.decode(ClientWire.Query.parser(), frame.header())
-                                            .getId(),
-                                    why);
                         case STATUS -> {
                             long id = Protobuf.decode(ClientWire.StatusRequest.parser(), frame.header())
                                     .getId();

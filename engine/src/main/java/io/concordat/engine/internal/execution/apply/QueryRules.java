@@ -13,21 +13,13 @@ import io.concordat.engine.internal.order.intake.PendingReads.Read;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.transport.Frame;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The checks and replies of queries, which are the same with and without readers. Confined to the applying loop. */
 final class QueryRules {
-    /**
-     * Replies leave together, so that they share a wake-up and a write to the socket. They wait for this time and one
-     * more query, as they would if that query had arrived first.
-     */
-    private static final long MOST_HELD_NANOS = 500_000;
-
-    private static final int MOST_HELD_BYTES = 64 << 10;
-
     private final ClientFrames frames;
     final StateStanding standing;
     private final Clock clock;
@@ -35,11 +27,14 @@ final class QueryRules {
     private final Runnable asked;
     private final CallBooking booking;
     private final SlowQueries slowQueries = new SlowQueries();
-    private final List<Answered> held = new ArrayList<>();
-    private long heldNanos;
-    private long heldBytes;
+    private final HeldAnswers held;
 
-    private record Answered(Read query, Frame reply, long tookNanos) {}
+    /** What the machine has made of a query: its bytes, or else a refusal. */
+    private record Result(Bytes bytes, ClientFrames.@Nullable Refusal refusal) {
+        Result(ErrorCode code, String why) {
+            this(Bytes.EMPTY, new ClientFrames.Refusal(code, why));
+        }
+    }
 
     /** {@code asked} runs for each query that is due. */
     QueryRules(ReplicaEpoch epoch, StateStanding standing, Runnable asked, CallBooking booking) {
@@ -49,6 +44,7 @@ final class QueryRules {
         this.mostBytes = epoch.mostReplyBytes();
         this.asked = asked;
         this.booking = booking;
+        this.held = new HeldAnswers(frames, this::send);
     }
 
     /** If not, the query has got its refusal. */
@@ -82,27 +78,19 @@ final class QueryRules {
     void answerHere(Read query, GroupMachine machine) {
         query.stopsWaiting();
         long began = clock.monotonicNanos();
-        // A copy, because the machine may use its array again for the next query, which may be another client's.
-        Frame reply = replyTo(
-                query,
-                machine.appliedIndex(),
-                () -> Bytes.wrap(
-                        machine.query(query.from().clientKey(), query.query()).toArray()));
+        Result result = ask(() -> machine.query(query.from().clientKey(), query.query()));
         long took = clock.monotonicNanos() - began;
         query.took(took);
-        held.add(new Answered(query, reply, took));
-        heldNanos += took;
-        heldBytes += reply.length();
-        if (heldNanos >= MOST_HELD_NANOS || heldBytes >= MOST_HELD_BYTES) {
-            sendHeld();
+        if (result.refusal == null) {
+            held.add(query, machine.appliedIndex(), result.bytes, took);
+        } else {
+            send(query, query.refusal(frames, result.refusal), took);
+            held.waited(took);
         }
     }
 
     void sendHeld() {
-        held.forEach(each -> send(each.query, each.reply, each.tookNanos));
-        held.clear();
-        heldNanos = 0;
-        heldBytes = 0;
+        held.send();
     }
 
     void book(TimedCall ofReader) {
@@ -111,23 +99,38 @@ final class QueryRules {
 
     /** {@code machine} throws as {@link GroupMachine#query} does. */
     Frame replyTo(Read query, long index, Supplier<Bytes> machine) {
+        Result result = ask(machine);
+        return result.refusal == null
+                ? query.reply(frames, index, result.bytes)
+                : query.refusal(frames, result.refusal);
+    }
+
+    private Result ask(Supplier<Bytes> machine) {
         try {
             Bytes answer = machine.get();
             return answer.length() <= mostBytes
-                    ? query.reply(frames, index, answer)
-                    : noAnswer(
-                            query,
-                            ErrorCode.REPLY_DROPPED,
-                            BundleResult.tooLarge("the answer", answer.length(), mostBytes));
+                    ? new Result(answer, null)
+                    : new Result(
+                            ErrorCode.REPLY_DROPPED, BundleResult.tooLarge("the answer", answer.length(), mostBytes));
         } catch (CancellationException e) {
             throw e;
         } catch (IllegalStateException e) {
-            return noAnswer(query, ErrorCode.INTERNAL, String.valueOf(e.getMessage()));
+            return new Result(ErrorCode.INTERNAL, String.valueOf(e.getMessage()));
         }
     }
 
     void send(Read query, Frame reply, long tookNanos) {
-        if (query.answer(reply)) {
+        sent(query, query.answer(reply), tookNanos);
+    }
+
+    private void send(List<HeldAnswers.Held> answered, Frame reply) {
+        answered.forEach(each -> each.query().drop());
+        boolean hadRoom = ClientFrames.sendIfRoom(answered.get(0).query().from(), reply);
+        answered.forEach(each -> sent(each.query(), hadRoom, each.tookNanos()));
+    }
+
+    private void sent(Read query, boolean hadRoom, long tookNanos) {
+        if (hadRoom) {
             slowQueries.took(query, tookNanos);
         } else {
             query.from().send(query.refusal(frames, ClientFrames.NO_ROOM_FOR_ANSWER));
@@ -135,10 +138,6 @@ final class QueryRules {
     }
 
     void refuse(Read query, ErrorCode code, String why) {
-        query.answer(noAnswer(query, code, why));
-    }
-
-    private Frame noAnswer(Read query, ErrorCode code, String why) {
-        return query.refusal(frames, new ClientFrames.Refusal(code, why));
+        query.answer(query.refusal(frames, new ClientFrames.Refusal(code, why)));
     }
 }

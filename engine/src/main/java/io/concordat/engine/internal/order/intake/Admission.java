@@ -195,6 +195,11 @@ public final class Admission {
         return read;
     }
 
+    /** The client has sent queries in a shared frame, so its answers may share one too. */
+    public void sharesFrames(ClientConnection client) {
+        connection(client).caller.sharesFrames = true;
+    }
+
     /** Null if a query of so many bytes has got its room. */
     private ClientFrames.@Nullable Refusal takeRoom(ClientShare share, int bytes) {
         if (bytes > share.pending.mostAtOnce()) {

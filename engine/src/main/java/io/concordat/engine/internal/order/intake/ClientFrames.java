@@ -101,7 +101,11 @@ public final class ClientFrames {
 
     private QueryReply.Builder queryHeader(long id, long own) {
         long named = named(own);
-        return QueryReply.newBuilder().setId(id).setEpoch(named).setSkipped(named - own);
+        return QueryReply.newBuilder()
+                .setId(id)
+                .setEpoch(named)
+                .setSkipped(named - own)
+                .setTakesShared(true);
     }
 
     /** Why a bundle has no results. */
@@ -153,6 +157,13 @@ public final class ClientFrames {
         QueryReply header = queryHeader(id, epoch).setIndex(index).build();
 
         return Frame.of(Frame.Kind.QUERY_REPLY, group, bytes(header), answer);
+    }
+
+    /** {@code shared} comes from {@link io.concordat.transport.internal.QueryFrames#encode}. */
+    public Frame answers(long index, Bytes shared) {
+        QueryReply header =
+                queryHeader(0, epoch).setIndex(index).setShared(true).build();
+        return Frame.of(Frame.Kind.QUERY_REPLY, group, bytes(header), shared);
     }
 
     /** Returns whether the answer to a read was sent. It always is if a refusal would be no shorter. */

@@ -68,6 +68,10 @@ public final class PendingReads {
             return true;
         }
 
+        public boolean sharesFrameWith(Read other) {
+            return caller.sharesFrames && caller.equals(other.caller) && !isOrdered() && !other.isOrdered();
+        }
+
         public Frame reply(ClientFrames frames, long index, Bytes answer) {
             return isOrdered() ? frames.answer(session, index, answer) : frames.answer(id, index, answer);
         }

@@ -13,6 +13,8 @@ public final class QueryCaller {
     final Map<Long, PendingReads.Read> notBegun = new ConcurrentSkipListMap<>();
 
     private volatile boolean gone;
+    /** Whether it has sent a shared frame, and so can read one. */
+    volatile boolean sharesFrames;
 
     public QueryCaller(ClientConnection connection, ClientShare share) {
         this.connection = connection;

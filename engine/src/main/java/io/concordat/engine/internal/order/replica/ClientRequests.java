@@ -2,6 +2,7 @@ package io.concordat.engine.internal.order.replica;
 
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.ByteReader;
+import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.internal.Protobuf;
 import io.concordat.change.internal.Dismissal;
@@ -21,9 +22,12 @@ import io.concordat.pacing.internal.Budget;
 import io.concordat.protocol.AdminRequest;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientConnection;
+import io.concordat.transport.internal.QueryFrames;
 import io.concordat.transport.wire.ClientWire;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Leads each request of a client through {@link AccessRules} and {@link Admission}, the cheapest check first, to the
@@ -166,22 +170,35 @@ public final class ClientRequests {
     }
 
     private void query(ClientConnection client, Frame frame) throws MalformedException {
-        ClientWire.Query header = Protobuf.decode(ClientWire.Query.parser(), frame.header());
+        List<QueryFrames.Question> questions = QueryFrames.questions(frame);
+        if (questions.size() > 1) {
+            admission.sharesFrames(client);
+        }
+        List<PendingReads.Read> linearizable = new ArrayList<>(questions.size());
+        for (QueryFrames.Question question : questions) {
+            ClientWire.Query header = question.header();
+            PendingReads.Read query = admit(client, header, question.query());
+            if (query != null && rules.allowsStaleAnswer(header)) {
+                replica.postHere(() -> readStale(query, header.getPosition()), () -> refuseIfLeft(query));
+            } else if (query != null) {
+                linearizable.add(query);
+            }
+        }
+        if (!linearizable.isEmpty()) {
+            replica.postFrom(
+                    client, () -> linearizable.forEach(to.reads::add), () -> linearizable.forEach(this::refuseIfLeft));
+        }
+    }
+
+    /** Null if the query has got its refusal. */
+    private PendingReads.@Nullable Read admit(ClientConnection client, ClientWire.Query header, Bytes query) {
         ClientFrames.Refusal refusal = rules.refusal(client, header, replica.role());
-        if (refusal != null) {
-            wakeIfLeaderIsMissed(refusal);
-            client.send(frames.noAnswer(header.getId(), refusal));
-            return;
+        if (refusal == null) {
+            return admission.query(client, header, query);
         }
-        PendingReads.Read query = admission.query(client, header, frame.joinedPayload());
-        if (query == null) {
-            return;
-        }
-        if (rules.allowsStaleAnswer(header)) {
-            replica.postHere(() -> readStale(query, header.getPosition()), () -> refuseIfLeft(query));
-        } else {
-            replica.postFrom(client, () -> to.reads.add(query), () -> refuseIfLeft(query));
-        }
+        wakeIfLeaderIsMissed(refusal);
+        client.send(frames.noAnswer(header.getId(), refusal));
+        return null;
     }
 
     /** A linearizable answer covers every position that the group has reached, and its wait has a limit. */

@@ -8,14 +8,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.MalformedException;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.engine.internal.order.intake.BatchPace;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.transport.Frame;
+import io.concordat.transport.internal.QueryFrames;
+import io.concordat.transport.wire.ClientWire;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import io.concordat.transport.wire.ClientWire.StatusRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -194,6 +199,57 @@ class ClientTrafficTest extends ClientTraffic {
         assertThat(client.frames(Frame.Kind.QUERY_REPLY).get(1).joinedPayload().toUtf8())
                 .isEqualTo("0 at 1");
         assertThat(node.failures).isEmpty();
+    }
+
+    /** The ids that each reply with answers holds. */
+    private static List<List<Long>> answeredIds(FakeClient to) throws MalformedException {
+        List<List<Long>> ids = new ArrayList<>();
+        for (Frame frame : to.frames(Frame.Kind.QUERY_REPLY)) {
+            ClientWire.QueryReply header = Protobuf.decode(ClientWire.QueryReply.parser(), frame.header());
+            if (header.getShared()) {
+                ids.add(QueryFrames.answers(frame.joinedPayload()).stream()
+                        .map(QueryFrames.Answer::id)
+                        .toList());
+            } else if (header.getError().isEmpty()) {
+                ids.add(List.of(header.getId()));
+            }
+        }
+        return ids;
+    }
+
+    @Test
+    void answersShareAFrameOnlyWithinAConnectionThatHasSentOne() throws Exception {
+        lead();
+        commit();
+        FakeClient other = new FakeClient(CLIENT);
+        FakeClient ofLastRelease = new FakeClient(CLIENT);
+        node.sendQueries(client, 3, "?", "explode", "?");
+        node.sendQueries(other, 10, "?", "?");
+        node.sendQueries(ofLastRelease, 20, "?");
+        node.sendQueries(ofLastRelease, 21, "?");
+        node.stage.settle();
+        node.emit(node.main(), new Effect.ServeRead(1, 1));
+
+        assertThat(answeredIds(client)).containsExactly(List.of(3L, 5L));
+        assertThat(client.answers())
+                .filteredOn(reply -> reply.getId() == 4)
+                .singleElement()
+                .extracting(ClientWire.QueryReply::getError)
+                .isEqualTo("INTERNAL");
+        assertThat(answeredIds(other)).containsExactly(List.of(10L, 11L));
+        assertThat(answeredIds(ofLastRelease)).containsExactly(List.of(20L), List.of(21L));
+    }
+
+    @Test
+    void eachQueryOfASharedFrameIsRefusedAndAnOversizedFrameEndsTheConnection() {
+        node.sendQueries(client, 1, "?", "?");
+        node.stage.settle();
+        assertThat(client.answers())
+                .extracting(reply -> reply.getId() + " " + reply.getError())
+                .containsExactly("1 NOT_LEADER", "2 NOT_LEADER");
+
+        node.sendQueries(client, 3, "?".repeat(10_000), "?".repeat(10_000));
+        assertThat(client.closedBecause()).contains("MALFORMED", "shared frame");
     }
 
     @Test

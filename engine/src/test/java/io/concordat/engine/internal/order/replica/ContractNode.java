@@ -9,6 +9,7 @@ import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
+import io.concordat.bytes.internal.Protobuf;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
@@ -35,6 +36,7 @@ import io.concordat.transport.Transport.PeerHello;
 import io.concordat.transport.Transport.PeerHello.SignedStart;
 import io.concordat.transport.Transport.PeerReceiver;
 import io.concordat.transport.internal.Envelope;
+import io.concordat.transport.internal.QueryFrames;
 import io.concordat.transport.wire.ClientWire;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -254,6 +256,16 @@ public final class ContractNode {
         Bytes header = Bytes.wrap(fields.build().toByteArray());
         transport.clients().received(client, Frame.of(Frame.Kind.QUERY, 0, header, Bytes.utf8(query)));
         stage.settle();
+    }
+
+    /** In one frame, with the ids from {@code firstId} on. The node reads it when the stage settles. */
+    void sendQueries(FakeClient client, long firstId, String... queries) {
+        List<Frame> frames = new ArrayList<>();
+        for (String query : queries) {
+            Bytes header = Protobuf.encode(ClientWire.Query.newBuilder().setId(firstId + frames.size()));
+            frames.add(Frame.of(Frame.Kind.QUERY, 0, header, Bytes.utf8(query)));
+        }
+        transport.clients().received(client, QueryFrames.join(frames, 0));
     }
 
     void status(FakeClient client, ClientWire.StatusRequest request) {

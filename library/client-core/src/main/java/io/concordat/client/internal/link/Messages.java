@@ -14,6 +14,7 @@ import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.transport.Frame;
 import io.concordat.transport.internal.ProofFrames;
+import io.concordat.transport.internal.QueryFrames;
 import io.concordat.transport.wire.ClientWire;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.util.ArrayList;
@@ -133,8 +134,18 @@ public final class Messages {
      *
      * @param share how many commands the session may have in flight. If there is no room for one, it is 0, or below
      *     that by the milliseconds that the group's full links need for their backlog
+     * @param takesShared whether the node has said that queries may share a frame
      */
-    public record Received(Answer answer, long epoch, long skipped, OptionalInt share) {
+    public record Received(Answer answer, long epoch, long skipped, OptionalInt share, boolean takesShared) {
+        Received(Answer answer, long epoch, long skipped, OptionalInt share) {
+            this(answer, epoch, skipped, share, false);
+        }
+
+        /** Another answer under the same header. */
+        Received with(Answer other) {
+            return new Received(other, epoch, skipped, share, takesShared);
+        }
+
         Received(Answer answer, long epoch) {
             this(answer, epoch, 0, OptionalInt.empty());
         }
@@ -292,7 +303,26 @@ public final class Messages {
         /** An empty event counts so much towards {@code limits.session-event-bytes}. */
         int MIN_EVENT_COST = 32;
 
-        static Received decode(Frame frame, Limits limits) throws MalformedException {
+        /** Only a shared frame has several answers. */
+        static List<Received> decodeAll(Frame frame, Limits limits) throws MalformedException {
+            if (frame.kind() != Frame.Kind.QUERY_REPLY) {
+                return List.of(decode(frame, limits));
+            }
+            ClientWire.QueryReply in = Protobuf.decode(ClientWire.QueryReply.parser(), frame.header());
+            Failure failure =
+                    new Failure(in.getError(), in.getMessage(), in.getLeader(), true, in.getRetryAfterMillis());
+            List<QueryFrames.Answer> answers = in.getShared()
+                    ? QueryFrames.answers(frame.joinedPayload())
+                    : List.of(new QueryFrames.Answer(in.getId(), frame.joinedPayload()));
+            List<Received> all = new ArrayList<>(answers.size());
+            for (QueryFrames.Answer each : answers) {
+                Answer answer = new QueryAnswer(each.id(), each.bytes(), failure, false, in.getIndex());
+                all.add(new Received(answer, in.getEpoch(), in.getSkipped(), OptionalInt.empty(), in.getTakesShared()));
+            }
+            return all;
+        }
+
+        private static Received decode(Frame frame, Limits limits) throws MalformedException {
             Bytes header = frame.header();
             return switch (frame.kind()) {
                 case REPLIES -> {
@@ -307,11 +337,6 @@ public final class Messages {
                             in.getEpoch(),
                             in.getSkipped(),
                             counts && served ? OptionalInt.of(share(in)) : OptionalInt.empty());
-                }
-                case QUERY_REPLY -> {
-                    ClientWire.QueryReply in = Protobuf.decode(ClientWire.QueryReply.parser(), header);
-                    yield new Received(
-                            query(in, frame.joinedPayload()), in.getEpoch(), in.getSkipped(), OptionalInt.empty());
                 }
                 case EVENTS -> {
                     ClientWire.Events in = Protobuf.decode(ClientWire.Events.parser(), header);
@@ -399,15 +424,6 @@ public final class Messages {
                     .map(known -> known.outcome() == ErrorCode.Outcome.REFUSED)
                     .orElse(true);
             return refused ? new Outcome.Refused(code, message) : new Outcome.Unknown(code + ": " + message);
-        }
-
-        private static Answer query(ClientWire.QueryReply in, Bytes payload) {
-            return new QueryAnswer(
-                    in.getId(),
-                    payload,
-                    new Failure(in.getError(), in.getMessage(), in.getLeader(), true, in.getRetryAfterMillis()),
-                    false,
-                    in.getIndex());
         }
 
         private static Answer admin(ClientWire.AdminReply in, Bytes payload) {

@@ -7,6 +7,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.pacing.internal.AnswerRoom;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport.ClientDialer;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
     private final ClientContext context;
     private final Events events;
     final long dialledAt;
+    private final SharedQueries queries = new SharedQueries(this::transmit);
+    private boolean takesShared;
+    private boolean collecting;
     private ClientDialer.@Nullable Link link;
     private boolean ended;
 
@@ -79,6 +83,21 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
 
     @Override
     public void send(Frame frame) {
+        if (collecting && takesShared && frame.kind() == Frame.Kind.QUERY) {
+            queries.add(frame);
+        } else {
+            queries.send();
+            transmit(frame);
+        }
+    }
+
+    /** While it is on, queries wait for others to share their frame. */
+    void collectQueries(boolean on) {
+        collecting = on;
+        queries.send();
+    }
+
+    private void transmit(Frame frame) {
         ClientDialer.Link standing = link;
         if (standing != null && !ended) {
             standing.send(frame);
@@ -114,38 +133,55 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
         if (rejected) {
             return;
         }
-        Messages.Received received;
+        List<Messages.Received> all;
         try {
-            received = Answer.decode(frame, context.setup.limits());
+            all = Answer.decodeAll(frame, context.setup.limits());
         } catch (MalformedException e) {
             reject(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
             return;
         }
         long bound = 4L * context.setup.limits().connectionOutboundBytes();
-        if (received.answer() instanceof Answer.QueryAnswer read
-                && !AnswerRoom.fits(frame.length(), waiting.get(), bound)) {
-            Answer busy = new Answer.QueryAnswer(read.id(), Bytes.EMPTY, NO_ROOM, read.ordered());
-            passToLoop(new Messages.Received(busy, received.epoch(), received.skipped(), received.share()), 0, bound);
+        if (AnswerRoom.fits(frame.length(), waiting.get(), bound)
+                || !all.stream().allMatch(NodeConnection::isRead)) {
+            passToLoop(all, frame.length(), bound);
         } else {
-            passToLoop(received, frame.length(), bound);
+            passToLoop(all.stream().map(NodeConnection::withoutRoom).toList(), 0, bound);
         }
     }
 
-    private void passToLoop(Messages.Received received, int bytes, long bound) {
-        long weight = bytes + (long) OVERHEAD * received.answer().parts();
+    private static boolean isRead(Messages.Received received) {
+        return received.answer() instanceof Answer.QueryAnswer;
+    }
+
+    private static Messages.Received withoutRoom(Messages.Received received) {
+        return received.answer() instanceof Answer.QueryAnswer read
+                ? received.with(new Answer.QueryAnswer(read.id(), Bytes.EMPTY, NO_ROOM, read.ordered()))
+                : received;
+    }
+
+    private void passToLoop(List<Messages.Received> all, int bytes, long bound) {
+        long parts = 0;
+        for (Messages.Received each : all) {
+            parts += each.answer().parts();
+        }
+        long weight = bytes + OVERHEAD * parts;
         if (waiting.getAndAdd(weight) > bound) {
             reject(ErrorCode.CONNECTION_LOST, "node " + node + " sends more than this client can process");
             return;
         }
         context.loop.executeHereWhenIdle(() -> {
             waiting.addAndGet(-weight);
-            if (!ended) {
-                received.share()
-                        .ifPresent(
-                                share -> events.offered(node, received.answer().session(), share));
-                events.answered(this, received);
-            }
+            all.forEach(this::answered);
         });
+    }
+
+    private void answered(Messages.Received received) {
+        if (!ended) {
+            takesShared |= received.takesShared();
+            received.share()
+                    .ifPresent(share -> events.offered(node, received.answer().session(), share));
+            events.answered(this, received);
+        }
     }
 
     /** On the I/O thread. Later frames are not even decoded. */

@@ -39,6 +39,17 @@ public final class NodeConnections {
         return null;
     }
 
+    /** The queries that {@code sending} sends leave when it ends, and share their frames. */
+    public void together(Runnable sending) {
+        List<NodeConnection> open = all();
+        open.forEach(connection -> connection.collectQueries(true));
+        try {
+            sending.run();
+        } finally {
+            open.forEach(connection -> connection.collectQueries(false));
+        }
+    }
+
     public boolean isOpen(int node) {
         GroupConnection existing = connections.get(node);
         return existing != null && existing.open();

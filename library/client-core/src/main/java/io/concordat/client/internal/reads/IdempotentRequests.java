@@ -144,7 +144,7 @@ public final class IdempotentRequests {
         this.backoff = new Backoff(context.setup.timeouts().firstBackoff(), context.random);
         this.expected = new ExpectedAnswers(context);
         this.newWindow = node -> new ReadWindow(expected, ORDERED_AT_ONCE, connectionBytes(node));
-        this.handover = new ReadHandover(context);
+        this.handover = new ReadHandover(context, connections);
         this.late = new LateAnswers(context);
         this.wakeUp = new WakeUp(context.loop, context.clock, this::tick);
     }
@@ -289,6 +289,12 @@ public final class IdempotentRequests {
                 takePlace(call);
             }
         }
+        if (!calls.isEmpty()) {
+            connections.together(this::sendWaiting);
+        }
+    }
+
+    private void sendWaiting() {
         for (Call call : List.copyOf(calls.values())) {
             if (!call.isUnderWay()) {
                 send(call);

@@ -2,6 +2,7 @@ package io.concordat.client.internal.reads;
 
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.Delivery;
+import io.concordat.client.internal.link.NodeConnections;
 import io.concordat.runtime.internal.CallFuture;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ReadHandover {
     private final ClientContext context;
+    private final NodeConnections connections;
     private final Delivery delivery;
     private List<Answered> answered = new ArrayList<>();
     private volatile boolean closed;
@@ -29,7 +31,8 @@ public final class ReadHandover {
         }
     }
 
-    ReadHandover(ClientContext context) {
+    ReadHandover(ClientContext context, NodeConnections connections) {
+        this.connections = connections;
         this.context = context;
         this.delivery = new Delivery(context.loop, context::deliver, this::noneSubmitted, all -> takeSubmitted());
     }
@@ -57,7 +60,11 @@ public final class ReadHandover {
             taken = submitted;
             submitted = new ArrayList<>();
         }
-        taken.forEach(Runnable::run);
+        if (taken.size() > 1) {
+            connections.together(() -> taken.forEach(Runnable::run));
+        } else {
+            taken.forEach(Runnable::run);
+        }
     }
 
     /** @param othersAwaited whether further answers may follow at once */
