@@ -22,7 +22,7 @@ public record Changes(long index, long clusterNanos, List<Change> changes) {
     /** Receives the changes of a group, one call at a time. May block: the group does not wait for it. */
     @FunctionalInterface
     public interface Listener {
-        /** An exception is logged, and the next changes follow. */
+        /** After an exception, the listener lacks this batch, so {@link #gap} follows with its index. */
         void applied(Changes changes);
 
         /**
@@ -32,11 +32,10 @@ public record Changes(long index, long clusterNanos, List<Change> changes) {
         default void changedWithoutCommand(long index) {}
 
         /**
-         * Changes are missing: those up to {@code index} are no longer kept here, because the listener was too slow,
-         * the member has installed a snapshot, it has restarted from one, or it has repaired a state that differed.
-         * Reload your copy of the state with a query. Let the query answer with {@link Query#index()}, and skip the
-         * changes up to that index. If this method throws, later changes follow, and it is called again after a pause
-         * until it returns.
+         * Changes up to {@code index} are missing, because the listener has thrown or was too slow, the member has
+         * installed a snapshot, it has restarted from one, or it has repaired a state that differed. Reload your copy
+         * of the state with a query. Let the query answer with {@link Query#index()}, and skip the changes up to that
+         * index. If this method throws, it is called again after a pause, and later changes wait until it returns.
          *
          * <p>A listener that does not override this method, such as a lambda, cannot learn of a gap. Its subscription
          * ends there, with an error in the log. To continue regardless, override it with an empty body.

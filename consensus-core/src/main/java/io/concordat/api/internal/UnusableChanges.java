@@ -1,6 +1,6 @@
 package io.concordat.api.internal;
 
-/** Thrown by Concordat's own listeners to end their subscription, where any other exception is only logged. */
+/** Thrown by Concordat's own listeners to end their subscription, where any other exception is a gap. */
 public final class UnusableChanges extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

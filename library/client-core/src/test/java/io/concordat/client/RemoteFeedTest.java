@@ -13,6 +13,7 @@ import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.feed.internal.FeedBatch;
 import io.concordat.feed.internal.FeedPage;
+import io.concordat.feed.internal.FeedPiece;
 import io.concordat.transport.Frame;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +60,56 @@ class RemoteFeedTest {
         nodes.node(2).silent = false;
         nodes.run(Duration.ofSeconds(12));
         assertHasFailed(subscription, "WRONG_IDENTITY", "node 3: its own reason");
+    }
+
+    private void offerTwoBatches() {
+        List<FeedPiece> pieces = new ArrayList<>();
+        for (int index = 1; index <= 2; index++) {
+            Changes changes = new Changes(index, 0, List.of(new Changes.Change(Bytes.utf8("a"), Bytes.EMPTY)));
+            pieces.addAll(new FeedBatch(changes, false).pieces(0, 1));
+        }
+        IntStream.rangeClosed(1, 4).forEach(node -> nodes.node(node).changes = new FeedPage(0, 2, 0, pieces, false));
+    }
+
+    @Test
+    void aBatchAtWhichTheListenerThrowsIsAGapAndLaterOnesWaitForTheReload() {
+        offerTwoBatches();
+        Subscription subscription = new ClientGroup("g", nodes.client(), MOMENT, MOMENT)
+                .listen(0, new Changes.Listener() {
+                    @Override
+                    public void applied(Changes batch) {
+                        note("batch " + batch.index());
+                    }
+
+                    @Override
+                    public void gap(long index) {
+                        note("gap " + index);
+                    }
+
+                    private void note(String call) {
+                        seen.add(call);
+                        if (seen.size() <= 3) {
+                            throw new IllegalStateException("the database is down");
+                        }
+                    }
+                });
+        nodes.run(MOMENT);
+        assertThat(seen).containsExactly("batch 1", "gap 1", "gap 1");
+        nodes.run(Duration.ofSeconds(2));
+        assertThat(seen).containsExactly("batch 1", "gap 1", "gap 1", "gap 1", "batch 2");
+        assertThat(subscription.ended()).isNotDone();
+    }
+
+    @Test
+    void aListenerThatThrowsAndCannotTakeAGapEndsWithItsException() {
+        offerTwoBatches();
+        Subscription subscription = new ClientGroup("g", nodes.client(), MOMENT, MOMENT).listen(0, batch -> {
+            seen.add("batch " + batch.index());
+            throw new IllegalStateException("the database is down");
+        });
+        nodes.run(MOMENT);
+        assertThat(seen).containsExactly("batch 1");
+        assertThatThrownBy(() -> subscription.ended().getNow(null)).hasRootCauseMessage("the database is down");
     }
 
     private void replaceClusterExceptAt(Integer... down) {

@@ -130,20 +130,28 @@ class ListenerSignalsTest {
     }
 
     @Test
-    void aListenerThatThrowsAnErrorAndSetsTheInterruptFlagGetsTheNextChanges() {
+    void aListenerThatThrowsAnErrorAndSetsTheInterruptFlagGetsAGapAndTheNextChanges() {
         ChangeFeed feed = new ChangeFeed(10_000);
         feed.applied(batch(1, 1));
         feed.applied(batch(2, 1));
-        AutoCloseable unused = feed.listen(0, changes -> {
-            seen.add(changes.index() + " " + Thread.currentThread().isInterrupted());
-            Thread.currentThread().interrupt();
-            throw new NoClassDefFoundError("planned");
+        AutoCloseable unused = feed.listen(0, new Changes.Listener() {
+            @Override
+            public void applied(Changes changes) {
+                seen.add(changes.index() + " " + Thread.currentThread().isInterrupted());
+                Thread.currentThread().interrupt();
+                throw new NoClassDefFoundError("planned");
+            }
+
+            @Override
+            public void gap(long index) {
+                seen.add("gap " + index + " " + Thread.currentThread().isInterrupted());
+            }
         });
-        sees("1 false", "2 false");
+        sees("1 false", "gap 1 false", "2 false", "gap 2 false");
     }
 
     @Test
-    void aReloadThatFailsIsRepeatedWhileLaterChangesFollow() {
+    void aReloadThatFailsIsRepeatedBeforeLaterChanges() {
         ChangeFeed feed = new ChangeFeed(10_000);
         feed.restarted(5);
         feed.applied(batch(6, 1));
@@ -155,13 +163,13 @@ class ListenerSignalsTest {
 
             @Override
             public void gap(long index) {
-                if (index == 5) {
+                seen.add("gap " + index);
+                if (seen.size() == 1) {
                     throw new IllegalStateException("no quorum yet");
                 }
-                seen.add("reloaded " + index);
             }
         });
-        sees("applied 6", "reloaded 6");
+        sees("gap 5", "gap 5", "applied 6");
         feed.applied(batch(7, 1));
         sees("applied 7");
     }

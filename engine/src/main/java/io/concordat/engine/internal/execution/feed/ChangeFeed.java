@@ -319,7 +319,7 @@ public final class ChangeFeed {
             if (!running && behind()) {
                 running = true;
                 listeners.execute(this::deliver);
-            } else if (gapPauseNanos > 0) {
+            } else if (gapPauseNanos > 0 && closed) {
                 LockSupport.unpark(caller);
             }
         }
@@ -349,12 +349,7 @@ public final class ChangeFeed {
             synchronized (memory) {
                 if (gapPauseNanos > 0 && !closed) {
                     long left = gapAgainAtNanos - System.nanoTime();
-                    if (left <= 0) {
-                        return this::gap;
-                    }
-                    if (!behind()) {
-                        return () -> call(() -> LockSupport.parkNanos(left));
-                    }
+                    return left <= 0 ? this::gap : () -> call(() -> LockSupport.parkNanos(left));
                 }
                 if (!behind()) {
                     running = false;
@@ -370,12 +365,19 @@ public final class ChangeFeed {
                 }
                 PackedChanges packed = kept.after(delivered);
                 delivered = packed.index();
-                return () -> {
-                    if (packed.withoutCommand()) {
-                        call(() -> listener.changedWithoutCommand(packed.index()));
-                    }
-                    call(() -> listener.applied(packed.unpack().changes()));
-                };
+                return () -> apply(packed);
+            }
+        }
+
+        private void apply(PackedChanges packed) {
+            boolean taken = call(() -> {
+                if (packed.withoutCommand()) {
+                    listener.changedWithoutCommand(packed.index());
+                }
+                listener.applied(packed.unpack().changes());
+            });
+            if (!taken) {
+                gap();
             }
         }
 
@@ -391,10 +393,10 @@ public final class ChangeFeed {
             }
             close();
             LOG.error(
-                    "The changes up to index {} are no longer kept, and the listener {} does not override gap(). It"
-                            + " gets no more changes. Override Changes.Listener.gap to reload its data and continue.",
-                    delivered,
-                    listener.getClass().getName());
+                    "The listener {} has missed changes up to index {}, and does not override gap(). It gets no more"
+                            + " changes. Override Changes.Listener.gap to reload its data and continue.",
+                    listener.getClass().getName(),
+                    delivered);
         }
 
         /** Returns false if the method has thrown. */
@@ -405,7 +407,7 @@ public final class ChangeFeed {
             } catch (Throwable e) {
                 if (Long.bitCount(++failures) == 1) {
                     LOG.warn(
-                            "A listener for changes has failed at index {} ({} times in all). The next changes follow.",
+                            "A listener for changes has failed at index {} ({} times in all). That counts as a gap.",
                             delivered,
                             failures,
                             Thrown.printable(e));

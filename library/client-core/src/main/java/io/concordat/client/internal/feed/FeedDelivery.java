@@ -13,7 +13,9 @@ import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.runtime.internal.WakeUp;
 import io.concordat.text.internal.Logs;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -46,12 +48,15 @@ final class FeedDelivery implements Subscription {
 
     private final List<FeedPiece> unfinished = new ArrayList<>();
     private final WakeUp repeatGap;
-    private List<Runnable> waiting = new ArrayList<>();
+    private Deque<Step> waiting = new ArrayDeque<>();
     private long bufferedBytes;
-    private long newestIndex;
     private long gapPauseNanos;
+    private long gapAgainAt = Long.MIN_VALUE;
     private boolean running;
     private long failures; // under calling
+
+    /** A batch, or without one, a gap. */
+    private record Step(long index, @Nullable FeedBatch batch) {}
 
     /** {@code changed} runs on the loop when there is room again, and when the subscription has ended. */
     FeedDelivery(ClientContext context, String group, Changes.Listener listener, Runnable changed) {
@@ -59,10 +64,7 @@ final class FeedDelivery implements Subscription {
         this.group = group;
         this.listener = listener;
         this.changed = changed;
-        this.repeatGap = new WakeUp(context.loop, context.clock, () -> {
-            queueGap(newestIndex);
-            handOver();
-        });
+        this.repeatGap = new WakeUp(context.loop, context.clock, this::handOver);
     }
 
     boolean hasRoom() {
@@ -91,9 +93,8 @@ final class FeedDelivery implements Subscription {
                     index,
                     Bytes.concat(unfinished.stream().map(FeedPiece::bytes).toArray(Bytes[]::new)));
             bufferedBytes += unfinished.stream().mapToLong(FeedPiece::weight).sum();
-            newestIndex = index;
             unfinished.clear();
-            waiting.add(() -> applied(batch));
+            waiting.add(new Step(index, batch));
         } catch (MalformedException e) {
             gap(index);
         }
@@ -101,13 +102,8 @@ final class FeedDelivery implements Subscription {
 
     void gap(long index) {
         unfinished.clear();
-        newestIndex = index;
-        queueGap(index);
-    }
-
-    private void queueGap(long index) {
         bufferedBytes += GAP_BYTES;
-        waiting.add(() -> missing(index));
+        waiting.add(new Step(index, null));
     }
 
     /** Passes what waits to the listener, unless it is still busy with earlier changes. */
@@ -122,71 +118,94 @@ final class FeedDelivery implements Subscription {
             waiting.clear();
             repeatGap.cancel();
             context.deliver(() -> over.ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null)));
+        } else if (context.now() < gapAgainAt) {
+            repeatGap.by(gapAgainAt);
         } else if (!waiting.isEmpty()) {
-            List<Runnable> calls = waiting;
+            Deque<Step> steps = waiting;
             long bytes = bufferedBytes;
-            waiting = new ArrayList<>();
+            waiting = new ArrayDeque<>();
             running = true;
             context.deliver(() -> {
-                calls.forEach(Runnable::run);
-                context.loop.execute(() -> {
-                    running = false;
-                    bufferedBytes -= bytes;
-                    changed.run();
-                });
+                take(steps);
+                context.loop.execute(() -> taken(steps, bytes));
             });
         }
     }
 
-    // These three run on the executor for callbacks.
-
-    private void applied(FeedBatch batch) {
-        long index = batch.changes().index();
-        if (batch.withoutCommand()) {
-            call(index, () -> listener.changedWithoutCommand(index));
+    private void taken(Deque<Step> left, long bytes) {
+        running = false;
+        if (left.isEmpty()) {
+            bufferedBytes -= bytes;
+            gapPauseNanos = 0;
+        } else {
+            left.addAll(waiting);
+            waiting = left;
+            gapPauseNanos = GapHandling.pauseAfter(gapPauseNanos);
+            gapAgainAt = context.now() + gapPauseNanos;
         }
-        call(index, () -> listener.applied(batch.changes()));
+        changed.run();
     }
 
-    private void missing(long index) {
-        if (!GapHandling.isOverriddenBy(listener)) {
-            end(new IllegalStateException("the members no longer keep the changes up to index " + index
-                    + ", and the listener does not override gap(). Override it to reload your data and continue"));
-            return;
-        }
-        // A reload fails while there is no quorum. The listener's copy would then stay incomplete.
-        boolean reloaded = call(index, () -> listener.gap(index));
-        context.loop.execute(() -> {
-            repeatGap.cancel();
-            gapPauseNanos = reloaded ? 0 : GapHandling.pauseAfter(gapPauseNanos);
-            if (!reloaded) {
-                repeatGap.by(context.now() + gapPauseNanos);
+    // These four run on the executor for callbacks.
+
+    /** Stops at a gap whose reload fails, as it does without a quorum, and leaves that gap at the head. */
+    private void take(Deque<Step> steps) {
+        while (!steps.isEmpty()) {
+            Step step = steps.removeFirst();
+            FeedBatch batch = step.batch;
+            Throwable failure = batch == null ? null : call(step.index, () -> apply(batch));
+            if ((batch == null || failure != null) && !reload(step.index, failure)) {
+                steps.addFirst(new Step(step.index, null));
+                return;
             }
-        });
+        }
     }
 
-    /** Returns false if the method has thrown. */
-    private boolean call(long index, Runnable method) {
+    private void apply(FeedBatch batch) {
+        if (batch.withoutCommand()) {
+            listener.changedWithoutCommand(batch.changes().index());
+        }
+        if (!isOver()) {
+            listener.applied(batch.changes());
+        }
+    }
+
+    /** Returns false if it must be tried again. Without a {@code failure} of the listener, the members made the gap. */
+    private boolean reload(long index, @Nullable Throwable failure) {
+        if (GapHandling.isOverriddenBy(listener)) {
+            return call(index, () -> listener.gap(index)) == null;
+        }
+        String cause = failure == null
+                ? "the members no longer keep the changes up to index " + index
+                : "batch " + index + " has caused an exception";
+        end(new IllegalStateException(
+                cause + ", and the listener does not override gap(). Override it to reload your data and continue",
+                failure));
+        return true;
+    }
+
+    /** Returns what the listener has thrown. */
+    private @Nullable Throwable call(long index, Runnable method) {
         calling.lock();
         try {
             if (!isOver()) {
                 method.run();
             }
-            return true;
+            return null;
         } catch (UnusableChanges e) {
             end(e.reason());
-            return true;
+            return null;
         } catch (Throwable e) {
             if (Long.bitCount(++failures) == 1) {
                 LOG.warn(
-                        "A listener for changes of group {} has failed at index {} ({} times in all). The next changes"
-                                + " follow.",
+                        "A listener for changes of group {} has failed at index {} ({} times in all). That counts as a"
+                                + " gap.",
                         group,
                         index,
                         failures,
                         e);
             }
-            return false;
+            return e;
         } finally {
             calling.unlock();
             // A flag that one call leaves would fail the next one.
