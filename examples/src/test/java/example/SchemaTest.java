@@ -10,8 +10,10 @@ import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.DateTimers;
 import io.concordat.api.KeyCodec;
+import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Node;
+import io.concordat.api.SortedStateMap;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.api.StateOutbox;
@@ -24,6 +26,7 @@ import io.concordat.node.TestCluster;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordMachine;
 import io.concordat.records.Since;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +34,7 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,6 +133,45 @@ class SchemaTest {
                 renamed,
                 "does not create the outbox 'mail' in open()",
                 renamed.andThen(declaring(schema -> schema.abandons("mail"))));
+    }
+
+    private static Consumer<KeyedState> counting(Function<SortedStateMap<Long, String>, KeyRange> range) {
+        return state -> {
+            var jobs = StateMap.sorted(state, "jobs", KeyCodec.LONG, Codec.UTF8);
+            long unused = jobs.count(range.apply(jobs));
+        };
+    }
+
+    @Test
+    void aTextAsTheBoundOfEncodedKeysIsRefusedInOpen() throws Exception {
+        assertRefusedAsNew(
+                counting(jobs -> KeyRange.all().after("7")),
+                "selects the wrong entries of the map 'jobs'",
+                counting(jobs -> KeyRange.all().after(jobs.key(7L))));
+    }
+
+    @Test
+    void anOutboxRefusesAWrapperOfTheContextButTakesTheOriginal() throws Exception {
+        Supplier<StateMachine> bank = () -> new RecordMachine<>(CODEC) {
+            @Override
+            protected void open(KeyedState state, Handlers on) {
+                var outbox = new StateOutbox<>(state, "mail", Codec.UTF8);
+                on.command(Withdraw.class, (withdraw, context) -> {
+                    var wrapper = (Command) Proxy.newProxyInstance(
+                            Command.class.getClassLoader(),
+                            new Class<?>[] {Command.class},
+                            (proxy, method, arguments) -> method.invoke(context, arguments));
+                    return "number " + outbox.add("hello", withdraw.amount() == 1 ? context : wrapper);
+                });
+            }
+        };
+        try (TestCluster cluster = TestCluster.raft(1).host("bank", bank).start()) {
+            assertThatThrownBy(() -> cluster.group("bank", CODEC)
+                            .call(new Withdraw(2, false))
+                            .get())
+                    .hasMessageContaining("FAILED");
+            assertThat(active(cluster)).isEqualTo("number 1");
+        }
     }
 
     @Test

@@ -168,6 +168,11 @@ public final class SortedStateMap<K, V> {
         if (range.isBoundedByText() && keys instanceof KeyCodec<K> typed && !typed.acceptsTextBounds()) {
             String mistake = "A range with a text as its bound selects the wrong entries of the map '" + name
                     + "', whose keys are encoded. Use map.key(...) as the bound, or prefix(...) of the key codec.";
+            Schema opening = Schema.opening();
+            if (opening != null) {
+                // An exception in open would stop the node, so the group or version is refused before it begins.
+                opening.mistakes.add(mistake);
+            }
             WatchedState.report(state, new Mistake(mistake, true));
         }
     }

@@ -1,7 +1,7 @@
 package io.concordat.api.internal;
 
-import io.concordat.text.internal.Logs;
-import java.util.concurrent.atomic.AtomicBoolean;
+import io.concordat.api.KeyedState;
+import java.util.Objects;
 
 /**
  * What request ids and outboxes need from the engine during a call of their machine. The answers are equal on all
@@ -10,11 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public interface EngineCall {
     /** For a context that a program has made itself, as in a unit test. */
     EngineCall NONE = new EngineCall() {
-        private final AtomicBoolean warned = new AtomicBoolean();
-
         @Override
         public long floor() {
-            warn();
             return 0;
         }
 
@@ -24,9 +21,7 @@ public interface EngineCall {
         }
 
         @Override
-        public void hide() {
-            warn();
-        }
+        public void hide() {}
 
         @Override
         public void show() {}
@@ -35,15 +30,6 @@ public interface EngineCall {
         public boolean reachesListeners() {
             return true;
         }
-
-        private void warn() {
-            if (!warned.getAndSet(true)) {
-                Logs.of(EngineCall.class)
-                        .warn("StateRequests or StateOutbox got a Command or Expiry that the node did not make. So"
-                                + " repeats reach listeners, and numbers of messages can repeat after a restore."
-                                + " Outside unit tests, pass the original context, and not a wrapper.");
-            }
-        }
     };
 
     static EngineCall of(Object context) {
@@ -51,6 +37,21 @@ public interface EngineCall {
             return of(wrapper.wrapped());
         }
         return context instanceof EngineCall call ? call : NONE;
+    }
+
+    /** For a part in {@code state} whose result would be wrong without the engine's answers. */
+    static EngineCall of(Object context, KeyedState state) {
+        EngineCall call = of(Objects.requireNonNull(context, "context"));
+        if (call.equals(NONE)) {
+            WatchedState.report(
+                    state,
+                    new Mistake(
+                            "Request ids or an outbox got a Command or Expiry that the node did not make, so repeats"
+                                    + " would reach listeners, and numbers of messages could repeat after a restore."
+                                    + " Outside unit tests, pass the original context, and not a wrapper.",
+                            false));
+        }
+        return call;
     }
 
     /** A lost cluster, or a removed group of this name, may have used the numbers up to this one. */

@@ -36,6 +36,7 @@ public final class MachineSchema {
 
     /** It calls the machine's codecs. Its {@code nextDeadline} must have been called. */
     public MachineSchema(Schema declared, Function<Schema.Part, StoredPart> described, boolean cannotUndoTimers) {
+        mistakes.addAll(declared.mistakes);
         this.abandoned = declared.abandoned.stream().map(described).toList();
         this.converted = declared.converted.stream().map(described).toList();
         declared.parts.stream().map(described).distinct().forEach(part -> {
