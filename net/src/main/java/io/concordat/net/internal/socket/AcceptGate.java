@@ -22,7 +22,8 @@ public final class AcceptGate extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object accepted) {
         Channel channel = (Channel) accepted;
-        if (budget.take(port)) {
+        // A loop that is stopping would refuse the channel, with a warning in the log.
+        if (!ctx.executor().isShuttingDown() && budget.take(port)) {
             channel.closeFuture().addListener(closed -> budget.giveBack(port));
             ctx.fireChannelRead(channel);
         } else {
