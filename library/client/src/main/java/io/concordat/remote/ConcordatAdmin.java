@@ -37,6 +37,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
 import io.concordat.files.ConfigRefused;
+import io.concordat.files.KeyFiles;
 import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.remote.internal.GeneratedKeys;
 import io.concordat.remote.internal.Protocols;
@@ -108,7 +109,12 @@ public final class ConcordatAdmin implements AutoCloseable {
 
     /** As {@link ConcordatClient#connect(Path, Path, Duration)}, with the identity of an administrator. */
     public static ConcordatAdmin connect(Path adminFile, Path clusterFile, Duration timeout) {
-        return ClientSource.files(adminFile, clusterFile).open(ConcordatAdmin::of, Map.of(), timeout);
+        ConcordatAdmin admin = ClientSource.files(adminFile, clusterFile).open(ConcordatAdmin::of, Map.of(), timeout);
+        Path top = adminFile.resolveSibling("");
+        List<Integer> founders = admin.first().roster().members().stream()
+                .map(ClusterMember::node)
+                .toList();
+        return admin.withClientKeysOfNodes(new KeyFiles(top, founders, node -> top.resolve("node-" + node)).ofNodes());
     }
 
     /** As {@link ConcordatClient#connectWithText}. */

@@ -140,11 +140,8 @@ class ClusterRecoveryTest {
                     settings, "tls.ca = 'lost.pem'\ntls.certificate = 'lost.pem'\n" + Files.readString(settings));
             assertThatThrownBy(recovery(cluster.home(3))::run).hasMessageContaining("have a quorum");
 
-            Bytes key = ClientFile.read(cluster.home(3).resolve(ClientFile.NAME))
-                    .key()
-                    .publicKey();
             try (ConcordatAdmin admin = cluster.admin()) {
-                admin.withClientKeysOfNodes(Map.of(3, key)).remove(3);
+                admin.remove(3);
             }
             assertThatThrownBy(recovery(cluster.home(3))::run).hasMessageContaining("refuse the key");
             assertThat(cluster.file().id()).isEqualTo(id);

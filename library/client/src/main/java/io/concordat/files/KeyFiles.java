@@ -1,9 +1,6 @@
-package io.concordat.cli.change;
+package io.concordat.files;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.files.ClientFile;
-import io.concordat.files.ConfigRefused;
-import io.concordat.node.internal.launch.NodeProcesses;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,19 +8,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /** The keys of init have no names, so they are known only by their files in the directory of the cluster. */
-final class KeyFiles {
+public final class KeyFiles {
     private final Path top;
-    private final NodeProcesses nodes;
+    private final List<Integer> nodes;
+    private final IntFunction<Path> homes;
 
-    KeyFiles(Path directory) {
+    public KeyFiles(Path directory, List<Integer> nodes, IntFunction<Path> homes) {
         this.top = directory.toAbsolutePath().normalize();
-        this.nodes = new NodeProcesses(top);
+        this.nodes = nodes;
+        this.homes = homes;
     }
 
     /** The file of each public key, relative to the directory. */
-    Map<Bytes, String> paths() {
+    public Map<Bytes, String> paths() {
         Map<Bytes, String> found = new HashMap<>();
         all().forEach(file ->
                 key(file).ifPresent(key -> found.put(key, top.relativize(file).toString())));
@@ -31,11 +31,11 @@ final class KeyFiles {
     }
 
     /** By the number of the node. A key that was copied to another of these files is not that of one node. */
-    Map<Integer, Bytes> ofNodes() {
+    public Map<Integer, Bytes> ofNodes() {
         List<Bytes> keys = all().stream().flatMap(file -> key(file).stream()).toList();
         Map<Integer, Bytes> found = new HashMap<>();
-        for (int node : nodes.nodes()) {
-            key(nodes.home(node).resolve(ClientFile.NAME))
+        for (int node : nodes) {
+            key(homes.apply(node).resolve(ClientFile.NAME))
                     .filter(key -> Collections.frequency(keys, key) == 1)
                     .ifPresent(key -> found.put(node, key));
         }
@@ -44,7 +44,7 @@ final class KeyFiles {
 
     private List<Path> all() {
         List<Path> files = new ArrayList<>(List.of(top.resolve(ClientFile.NAME), top.resolve(ClientFile.ADMIN)));
-        nodes.nodes().forEach(node -> files.add(nodes.home(node).resolve(ClientFile.NAME)));
+        nodes.forEach(node -> files.add(homes.apply(node).resolve(ClientFile.NAME)));
         return files.stream().distinct().toList();
     }
 
