@@ -10,6 +10,7 @@ import io.concordat.batch.Bundle;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.internal.Protobuf;
+import io.concordat.config.Limits;
 import io.concordat.engine.internal.order.intake.BatchPace;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -219,8 +220,8 @@ class ClientTrafficTest extends ClientTraffic {
 
     @Test
     void answersShareAFrameOnlyWithinAConnectionThatHasSentOne() throws Exception {
+        restart(Limits.DEFAULTS);
         lead();
-        commit();
         FakeClient other = new FakeClient(CLIENT);
         FakeClient ofLastRelease = new FakeClient(CLIENT);
         node.sendQueries(client, 3, "?", "explode", "?");
@@ -228,7 +229,11 @@ class ClientTrafficTest extends ClientTraffic {
         node.sendQueries(ofLastRelease, 20, "?");
         node.sendQueries(ofLastRelease, 21, "?");
         node.stage.settle();
-        node.emit(node.main(), new Effect.ServeRead(1, 1));
+        // All rounds wait for the same entry, and so are answered together.
+        for (int round = 1; round <= 4; round++) {
+            node.emit(node.main(), new Effect.ServeRead(round, 1));
+        }
+        commit();
 
         assertThat(answeredIds(client)).containsExactly(List.of(3L, 5L));
         assertThat(client.answers())
