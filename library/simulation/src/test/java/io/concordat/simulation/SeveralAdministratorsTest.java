@@ -62,6 +62,15 @@ class SeveralAdministratorsTest {
     }
 
     @Test
+    void theApproversOfASwitchToPbftHaveAskedForTheSettingsThatFollowFromIt() {
+        ScriptedChanges raft =
+                ScriptedChanges.withGroups(ScriptedChanges.plan("raft", 4, Map.of(Threshold.KEY, "2")), 1);
+        assertThat(raft.change(next -> next.withProtocol("pbft")).roster().byzantine())
+                .isTrue();
+        raft.heals();
+    }
+
+    @Test
     void anApprovalThatARestartHasLostIsAskedForAgain() {
         assertThatThrownBy(() -> world.await(upgradeAs(0))).hasMessageContaining("1 of 3");
         cluster.nodes.get(3).crash();

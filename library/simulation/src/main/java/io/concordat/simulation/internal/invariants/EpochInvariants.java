@@ -239,11 +239,13 @@ public final class EpochInvariants {
         // Any edit drops the list of epochs, which the administrator has not asked for.
         Configuration content = next.withRevision(next.revision());
         // The administrator's client adds the settings that follow from another protocol or number of voters.
+        // Further administrators approve the change with those settings.
         Configuration bare = content.withSettings(present.settings());
         Configuration asked = PbftDefences.following(present.roster(), bare).equals(content) ? bare : content;
         long askers = present.membership().adminKeys().stream()
                 .filter(key -> requests.stream()
-                        .anyMatch(request -> request.key.equals(key) && request.matches.test(present, asked)))
+                        .anyMatch(request -> request.key.equals(key)
+                                && (request.matches.test(present, asked) || request.matches.test(present, content))))
                 .count();
         int needed = Integer.parseInt(present.settings().text(Threshold.KEY, "1"));
         checks.require(
