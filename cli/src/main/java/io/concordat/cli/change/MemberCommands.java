@@ -14,8 +14,8 @@ import io.concordat.client.MemberAddress;
 import io.concordat.client.MemberProgress;
 import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.files.HostAddress;
+import io.concordat.files.KeyFiles;
 import io.concordat.node.Invitations;
-import io.concordat.node.internal.directory.NodeHomes;
 import io.concordat.node.internal.json.Json;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.internal.connection.ClusterConnection;
@@ -266,9 +266,7 @@ public final class MemberCommands {
 
     static <T> T apply(ChangeOptions options, Function<ConcordatAdmin, T> change) {
         return options.apply(admin -> change.apply(admin.withClientKeysOfNodes(
-                new NodeHomes(options.directory().toAbsolutePath().normalize())
-                        .keyFiles()
-                        .ofNodes())));
+                new KeyFiles(options.directory(), admin.first().id()).ofNodes())));
     }
 
     /** A name may have passed to another node since the last command. */

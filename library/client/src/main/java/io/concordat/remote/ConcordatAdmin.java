@@ -110,11 +110,8 @@ public final class ConcordatAdmin implements AutoCloseable {
     /** As {@link ConcordatClient#connect(Path, Path, Duration)}, with the identity of an administrator. */
     public static ConcordatAdmin connect(Path adminFile, Path clusterFile, Duration timeout) {
         ConcordatAdmin admin = ClientSource.files(adminFile, clusterFile).open(ConcordatAdmin::of, Map.of(), timeout);
-        Path top = adminFile.resolveSibling("");
-        List<Integer> founders = admin.first().roster().members().stream()
-                .map(ClusterMember::node)
-                .toList();
-        return admin.withClientKeysOfNodes(new KeyFiles(top, founders, node -> top.resolve("node-" + node)).ofNodes());
+        return admin.withClientKeysOfNodes(
+                new KeyFiles(adminFile.resolveSibling(""), admin.first().id()).ofNodes());
     }
 
     /** As {@link ConcordatClient#connectWithText}. */

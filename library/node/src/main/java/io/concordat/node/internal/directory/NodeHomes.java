@@ -4,7 +4,6 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
-import io.concordat.files.KeyFiles;
 import io.concordat.files.NodeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,10 +42,6 @@ public final class NodeHomes {
                         .findFirst()
                         .orElse(directory)
                 : directory;
-    }
-
-    public KeyFiles keyFiles() {
-        return new KeyFiles(directory, List.copyOf(all().keySet()), this::of);
     }
 
     public Path shared() {
