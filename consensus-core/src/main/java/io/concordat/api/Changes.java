@@ -28,8 +28,11 @@ public record Changes(long index, long clusterNanos, List<Change> changes) {
         /**
          * In the batch {@code index}, a timer or the end of a session has changed the state and has {@link
          * Expiry#publishChange published} nothing. Read again what can expire. {@link #applied} follows for this batch.
+         * By default it calls {@link #gap}, so that a copy of the state is reloaded.
          */
-        default void changedWithoutCommand(long index) {}
+        default void changedWithoutCommand(long index) {
+            gap(index);
+        }
 
         /**
          * Changes up to {@code index} are missing, because the listener has thrown or was too slow, the member has

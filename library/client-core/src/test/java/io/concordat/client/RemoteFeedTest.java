@@ -101,6 +101,27 @@ class RemoteFeedTest {
     }
 
     @Test
+    void eachGapBeginsWithTheShortestPause() {
+        offerTwoBatches();
+        new ClientGroup("g", nodes.client(), MOMENT, MOMENT).listen(0, new Changes.Listener() {
+            @Override
+            public void applied(Changes batch) {
+                throw new IllegalStateException("the database is down");
+            }
+
+            @Override
+            public void gap(long index) {
+                seen.add("gap " + index);
+                if (seen.size() % 2 == 1) {
+                    throw new IllegalStateException("it is still down");
+                }
+            }
+        });
+        nodes.run(Duration.ofMillis(700));
+        assertThat(seen).containsExactly("gap 1", "gap 1", "gap 2", "gap 2");
+    }
+
+    @Test
     void aListenerThatThrowsAndCannotTakeAGapEndsWithItsException() {
         offerTwoBatches();
         Subscription subscription = new ClientGroup("g", nodes.client(), MOMENT, MOMENT).listen(0, batch -> {

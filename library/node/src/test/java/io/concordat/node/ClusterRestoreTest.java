@@ -163,6 +163,9 @@ class ClusterRestoreTest {
             }
 
             @Override
+            public void changedWithoutCommand(long index) {}
+
+            @Override
             public void gap(long index) {
                 calls.add("gap " + index);
             }

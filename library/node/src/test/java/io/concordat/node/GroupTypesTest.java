@@ -47,6 +47,9 @@ class GroupTypesTest {
             }
 
             @Override
+            public void changedWithoutCommand(long index) {}
+
+            @Override
             public void gap(long index) {
                 heard.add(-index);
             }

@@ -2,6 +2,7 @@ package io.concordat.node;
 
 import static io.concordat.node.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.concordat.Concordat;
 import io.concordat.api.Changes;
@@ -12,6 +13,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.StateMap;
+import io.concordat.api.TypedChanges;
 import io.concordat.api.TypedGroup;
 import io.concordat.api.TypedStateMachine;
 import io.concordat.bytes.Bytes;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,6 +133,26 @@ class ListenerSignalsTest {
     }
 
     @Test
+    void aCacheThatKnowsOnlyGapsReloadsAfterATimerThatHasPublishedNothing() throws Exception {
+        try (Node node = Concordat.inMemory().host("seat", Seat::new).start()) {
+            TypedGroup<String, String> seat = new TypedGroup<>(node.group("seat"), TEXT);
+            AutoCloseable unused = seat.listen(0, new TypedChanges.Listener<>() {
+                @Override
+                public void applied(TypedChanges<String, String> batch) {
+                    batch.changes().forEach(change -> seen.add(change.reply()));
+                }
+
+                @Override
+                public void gap(long index) {
+                    seen.add("reloaded");
+                }
+            });
+            seat.submit("silent").join();
+            sees("held", "reloaded");
+        }
+    }
+
+    @Test
     void aListenerThatThrowsAnErrorAndSetsTheInterruptFlagGetsAGapAndTheNextChanges() {
         ChangeFeed feed = new ChangeFeed(10_000);
         feed.applied(batch(1, 1));
@@ -148,6 +171,34 @@ class ListenerSignalsTest {
             }
         });
         sees("1 false", "gap 1 false", "2 false", "gap 2 false");
+    }
+
+    @Test
+    void aListenerThatThrowsAfterItWasClosedGetsNoGap() throws Exception {
+        ChangeFeed feed = new ChangeFeed(10_000);
+        CompletableFuture<AutoCloseable> handle = new CompletableFuture<>();
+        handle.complete(feed.listen(0, new Changes.Listener() {
+            @Override
+            public void applied(Changes changes) {
+                assertThatCode(handle.join()::close).doesNotThrowAnyException();
+                seen.add("closed");
+                throw new IllegalStateException("interrupted");
+            }
+
+            @Override
+            public void gap(long index) {
+                seen.add("gap");
+            }
+        }));
+        WeakReference<AutoCloseable> subscription = new WeakReference<>(handle.join());
+        feed.applied(batch(1, 1));
+        eventually("the call", () -> !seen.isEmpty());
+        handle.obtrudeValue(null);
+        eventually("its thread has let go of it", () -> {
+            System.gc();
+            return subscription.get() == null;
+        });
+        sees("closed");
     }
 
     @Test

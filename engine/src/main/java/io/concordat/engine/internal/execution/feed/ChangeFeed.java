@@ -374,10 +374,18 @@ public final class ChangeFeed {
                 if (packed.withoutCommand()) {
                     listener.changedWithoutCommand(packed.index());
                 }
-                listener.applied(packed.unpack().changes());
+                if (!packed.withoutCommand() || isOpen()) {
+                    listener.applied(packed.unpack().changes());
+                }
             });
-            if (!taken) {
+            if (!taken && isOpen()) {
                 gap();
+            }
+        }
+
+        private boolean isOpen() {
+            synchronized (memory) {
+                return !closed;
             }
         }
 

@@ -56,7 +56,7 @@ final class FeedDelivery implements Subscription {
     private long failures; // under calling
 
     /** A batch, or without one, a gap. */
-    private record Step(long index, @Nullable FeedBatch batch) {}
+    private record Step(long index, @Nullable FeedBatch batch, long bytes) {}
 
     /** {@code changed} runs on the loop when there is room again, and when the subscription has ended. */
     FeedDelivery(ClientContext context, String group, Changes.Listener listener, Runnable changed) {
@@ -92,18 +92,23 @@ final class FeedDelivery implements Subscription {
             FeedBatch batch = FeedBatch.decode(
                     index,
                     Bytes.concat(unfinished.stream().map(FeedPiece::bytes).toArray(Bytes[]::new)));
-            bufferedBytes += unfinished.stream().mapToLong(FeedPiece::weight).sum();
-            unfinished.clear();
-            waiting.add(new Step(index, batch));
+            queue(new Step(
+                    index,
+                    batch,
+                    unfinished.stream().mapToLong(FeedPiece::weight).sum()));
         } catch (MalformedException e) {
             gap(index);
         }
     }
 
     void gap(long index) {
+        queue(new Step(index, null, GAP_BYTES));
+    }
+
+    private void queue(Step step) {
         unfinished.clear();
-        bufferedBytes += GAP_BYTES;
-        waiting.add(new Step(index, null));
+        bufferedBytes += step.bytes;
+        waiting.add(step);
     }
 
     /** Passes what waits to the listener, unless it is still busy with earlier changes. */
@@ -122,11 +127,10 @@ final class FeedDelivery implements Subscription {
             repeatGap.by(gapAgainAt);
         } else if (!waiting.isEmpty()) {
             Deque<Step> steps = waiting;
-            long bytes = bufferedBytes;
             waiting = new ArrayDeque<>();
             running = true;
             context.deliver(() -> {
-                take(steps);
+                long bytes = take(steps);
                 context.loop.execute(() -> taken(steps, bytes));
             });
         }
@@ -134,10 +138,9 @@ final class FeedDelivery implements Subscription {
 
     private void taken(Deque<Step> left, long bytes) {
         running = false;
-        if (left.isEmpty()) {
-            bufferedBytes -= bytes;
-            gapPauseNanos = 0;
-        } else {
+        bufferedBytes -= bytes;
+        gapPauseNanos = bytes > 0 ? 0 : gapPauseNanos;
+        if (!left.isEmpty()) {
             left.addAll(waiting);
             waiting = left;
             gapPauseNanos = GapHandling.pauseAfter(gapPauseNanos);
@@ -148,17 +151,23 @@ final class FeedDelivery implements Subscription {
 
     // These four run on the executor for callbacks.
 
-    /** Stops at a gap whose reload fails, as it does without a quorum, and leaves that gap at the head. */
-    private void take(Deque<Step> steps) {
+    /**
+     * Returns the bytes of the finished steps. It stops at a gap whose reload fails, as it does without a quorum, and
+     * leaves that gap at the head.
+     */
+    private long take(Deque<Step> steps) {
+        long bytes = 0;
         while (!steps.isEmpty()) {
             Step step = steps.removeFirst();
             FeedBatch batch = step.batch;
             Throwable failure = batch == null ? null : call(step.index, () -> apply(batch));
             if ((batch == null || failure != null) && !reload(step.index, failure)) {
-                steps.addFirst(new Step(step.index, null));
-                return;
+                steps.addFirst(new Step(step.index, null, step.bytes));
+                break;
             }
+            bytes += step.bytes;
         }
+        return bytes;
     }
 
     private void apply(FeedBatch batch) {

@@ -72,6 +72,10 @@ final class SimulatedListener implements Changes.Listener {
         last = batch.index();
     }
 
+    /** No command is missing, so a check must not count it as a gap. */
+    @Override
+    public void changedWithoutCommand(long index) {}
+
     @Override
     public void gap(long index) {
         trace("gap", index);

@@ -96,6 +96,10 @@ public final class ObservedChanges implements Changes.Listener {
         last = batch.index();
     }
 
+    /** No command is missing, so a check must not count it as a gap. */
+    @Override
+    public void changedWithoutCommand(long index) {}
+
     @Override
     public void gap(long index) {
         invariants.feed.gap(last, index, false);

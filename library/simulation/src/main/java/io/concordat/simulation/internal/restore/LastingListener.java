@@ -42,6 +42,10 @@ final class LastingListener implements Changes.Listener {
         called.complete(last);
     }
 
+    /** No command is missing, so a check must not count it as a gap. */
+    @Override
+    public void changedWithoutCommand(long index) {}
+
     @Override
     public void gap(long index) {
         gapIsDue = false;
