@@ -103,7 +103,8 @@ class QueryAndStatusTest {
     @Test
     void smallQueriesShareAFrameOnceTheMemberHasSaidThatItTakesOne() throws Exception {
         List<String> queries = List.of("a", "b", "c".repeat(20_000), "d", "e");
-        queries.forEach(this::ask);
+        List<CompletableFuture<Outcome>> unused =
+                queries.stream().map(this::ask).toList();
         world.settle();
         assertThat(nodes.arrived).hasSize(5);
         while (!nodes.arrived.isEmpty()) {
