@@ -7,6 +7,7 @@ import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
 import io.concordat.api.Node;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.EnrolledClient;
 import io.concordat.client.MemberAddress;
 import io.concordat.config.Settings;
 import io.concordat.error.StartRefused;
@@ -55,11 +56,15 @@ class GrowingGroupOfOneTest {
             Ed25519Key key = Ed25519Key.generate(new SecureRandom());
             int added = admin.addLearner(key.publicKey(), new MemberAddress("127.0.0.1", port + 10, port + 11))
                     .node();
+            // The first member's key ends with that member.
+            ClientFile program = new ClientFile(Ed25519Key.generate(new SecureRandom()), false);
+            admin.addUnrestrictedClient(
+                    new EnrolledClient("second", program.key().publicKey(), false));
             NewHome.join(
                     second,
                     ClusterFile.read(home.resolve(ClusterFile.NAME)),
                     admin.history(),
-                    new NewMember(added, key, ClientFile.read(home.resolve(ClientFile.NAME)), Settings.NONE));
+                    new NewMember(added, key, program, Settings.NONE));
             try (Node other = program(Concordat.node(second), upgraded).start()) {
                 admin.replace(1, other.id());
             }

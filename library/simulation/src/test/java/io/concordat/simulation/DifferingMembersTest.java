@@ -394,8 +394,9 @@ class DifferingMembersTest {
 
     @Test
     void anOutvotedMemberWithTheLongestLogCampaignsWhenItsLeaderHasDied() {
-        // The repair does not end within the test.
-        ScriptedChanges script = ScriptedChanges.withGroups(plan("raft", 3, Map.of("snapshot.transfer-rate", "1B")), 1);
+        // The repair does not end within the test, and the member that is behind can catch up from the log.
+        ScriptedChanges script = ScriptedChanges.withGroups(
+                plan("raft", 3, Map.of("snapshot.transfer-rate", "1B", "snapshot.every-commands", "1000000")), 1);
         SimulatedNode leader = script.leader();
         SimulatedNode behind = script.cluster.node(leader.number % 3 + 1);
         SimulatedNode outvoted = outvote(script, script.cluster.node(behind.number % 3 + 1));

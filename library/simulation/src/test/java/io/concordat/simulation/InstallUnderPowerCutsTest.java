@@ -94,6 +94,14 @@ class InstallUnderPowerCutsTest {
             SimulatedNode away = cluster.nodes.get(absence.nodes() - 1);
             away.crash();
             run(absence.awayMillis());
+            // The clients choose their own pace.
+            for (int i = 0;
+                    i < 100
+                            && compacted(cluster.nodes.get(0))
+                                    <= away.monitor.image().tail().index();
+                    i++) {
+                run(100);
+            }
             assertThat(compacted(cluster.nodes.get(0)))
                     .as("the entries that it needs are compacted")
                     .isGreaterThan(away.monitor.image().tail().index());
