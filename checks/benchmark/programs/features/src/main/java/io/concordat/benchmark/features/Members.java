@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 
 /** Three Raft members in this process, with real ports and disks, and what an operator does with them. */
 final class Members implements AutoCloseable {
@@ -66,12 +67,17 @@ final class Members implements AutoCloseable {
         return nodes;
     }
 
-    /** A member that leads the group, or one that does not. */
+    /** A member that leads the group, or one that does not. None leads while the leaders spread over the members. */
     Node member(String group, boolean leading) {
-        return nodes.stream()
-                .filter(node -> node.status(group).role().equals("leader") == leading)
-                .findFirst()
-                .orElseThrow();
+        for (long began = System.nanoTime(); System.nanoTime() - began < PATIENCE.toNanos(); ) {
+            for (Node node : nodes) {
+                if (node.status(group).role().equals("leader") == leading) {
+                    return node;
+                }
+            }
+            LockSupport.parkNanos(1_000_000);
+        }
+        throw new IllegalStateException("the group " + group + " has no leader");
     }
 
     /** The base port of a member is ten above that of the one before. */
