@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.Concordat;
 import io.concordat.api.Node;
+import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.parts.Revisions;
 import io.concordat.client.MemberAddress;
 import io.concordat.config.Settings;
@@ -116,11 +117,14 @@ class StoredDataChangesTest {
         Ed25519Key key = Ed25519Key.generate(new SecureRandom());
         int node = admin.addLearner(key.publicKey(), new MemberAddress("127.0.0.1", port + 10, port + 11))
                 .node();
+        // The key of a member that is replaced ends with that member.
+        ClientFile program = new ClientFile(Ed25519Key.generate(new SecureRandom()), false);
+        admin.addUnrestrictedClient(new EnrolledClient("added", program.key().publicKey(), false));
         NewHome.join(
                 added,
                 ClusterFile.read(directory.resolve(ClusterFile.NAME)),
                 admin.history(),
-                new NewMember(node, key, ClientFile.read(directory.resolve(ClientFile.NAME)), own));
+                new NewMember(node, key, program, own));
         return node;
     }
 }
