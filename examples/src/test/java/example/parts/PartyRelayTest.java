@@ -74,8 +74,12 @@ class PartyRelayTest {
             EngineCall.of(context).hide();
             Object unableToShow = Proxy.newProxyInstance(
                     getClass().getClassLoader(),
-                    new Class<?>[] {Command.class},
-                    (proxy, method, arguments) -> method.invoke(context, arguments));
+                    new Class<?>[] {Command.class, EngineCall.class},
+                    (proxy, method, arguments) -> {
+                        boolean ofEngine = method.getDeclaringClass().equals(EngineCall.class);
+                        Object original = ofEngine ? EngineCall.of(context) : context;
+                        return method.getName().equals("show") ? null : method.invoke(original, arguments);
+                    });
             return super.execute(command, (Command) unableToShow);
         }
 
