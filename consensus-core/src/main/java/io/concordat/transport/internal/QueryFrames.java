@@ -93,6 +93,11 @@ public final class QueryFrames {
             throw new MalformedException(
                     "a shared frame of " + payload.length() + " bytes, the limit is " + MOST_SHARED_BYTES);
         }
-        return ByteReader.all(payload, in -> in.list(leastBytes, item));
+        List<T> items = ByteReader.all(payload, in -> in.list(leastBytes, item));
+        // A client weighs a frame that finds no room by its items, so empty ones could pile up without a bound.
+        if (items.isEmpty()) {
+            throw new MalformedException("a shared frame is empty");
+        }
+        return items;
     }
 }
