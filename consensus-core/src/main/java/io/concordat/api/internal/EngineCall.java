@@ -60,6 +60,11 @@ public interface EngineCall {
     /** How many bytes the command has added so far, if a limit of the state forbids that; otherwise 0. */
     long excessGrowth();
 
+    /** Grows with each write that changes the keyed state. Only its growth within a call is equal on all replicas. */
+    default long writes() {
+        return 0;
+    }
+
     /** Whether the group's state has reached its limit. */
     default boolean isFull() {
         return false;

@@ -48,7 +48,7 @@ final class Rollback {
         unnoticed += changes() - before;
     }
 
-    private long changes() {
+    long changes() {
         return state.changes() + storePosition();
     }
 

@@ -1,0 +1,142 @@
+package example.parts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordat.Concordat;
+import io.concordat.api.Codec;
+import io.concordat.api.Command;
+import io.concordat.api.KeyedState;
+import io.concordat.api.Node;
+import io.concordat.api.Query;
+import io.concordat.api.StateMap;
+import io.concordat.api.StateRequests;
+import io.concordat.api.TypedGroup;
+import io.concordat.node.TestCluster;
+import io.concordat.raft.RaftFactory;
+import io.concordat.records.RecordCodec;
+import io.concordat.records.RecordMachine;
+import io.concordat.simulation.Simulation;
+import io.concordat.simulation.Workload;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("slow")
+@Timeout(120)
+class WritesBesideIdsTest {
+    private static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
+
+    enum Fee {
+        BEFORE,
+        AFTER,
+        INSIDE,
+        NESTED
+    }
+
+    sealed interface Request {}
+
+    record Pay(String id, Fee fee) implements Request, Command.Returning<Long> {}
+
+    record Fees() implements Request, Query.Returning<Long> {}
+
+    static final class Till extends RecordMachine<Request> {
+        private StateMap<Long> fees;
+
+        Till() {
+            super(CODEC);
+        }
+
+        @Override
+        protected void open(KeyedState state, Handlers on) {
+            fees = new StateMap<>(state, "fees", RecordCodec.of(Long.class));
+            var ids = new StateRequests<>(state, "ids", this, Duration.ofHours(1)).forCommand(Pay.class);
+            on.command(Pay.class, (pay, context) -> {
+                chargeIf(pay.fee() == Fee.BEFORE);
+                long reply = ids.once(pay.id(), context, -1L, () -> {
+                    if (pay.fee() == Fee.NESTED) {
+                        ids.once(pay.id() + "/fee", context, -1L, () -> chargeIf(true));
+                    }
+                    return chargeIf(pay.fee() == Fee.INSIDE);
+                });
+                chargeIf(pay.fee() == Fee.AFTER);
+                return reply;
+            });
+            on.query(Fees.class, (query, context) -> chargeIf(false));
+        }
+
+        private long chargeIf(boolean due) {
+            if (due) {
+                fees.put("", fees.getOrDefault("", 0L) + 1);
+            }
+            return fees.getOrDefault("", 0L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChangeOutsideTheActionFailsTheFirstExecution(boolean onDisk) throws Exception {
+        try (TestCluster cluster = TestCluster.raft(1)
+                .set("client.timeout", "60s")
+                .host("till", onDisk ? Concordat.onDisk(Till::new) : Till::new)
+                .start()) {
+            TypedGroup<Request, Object> till = cluster.group("till", CODEC);
+            for (int repeat = 0; repeat < 2; repeat++) {
+                assertThatThrownBy(till.call(new Pay("a", Fee.BEFORE))::join).hasMessageContaining("FAILED");
+                assertThatThrownBy(till.call(new Pay("b", Fee.AFTER))::join).hasMessageContaining("FAILED");
+                assertThat(till.call(new Pay("c", Fee.INSIDE)).get()).isEqualTo(1);
+                assertThat(till.call(new Pay("d", Fee.NESTED)).get()).isEqualTo(2);
+            }
+            assertThatThrownBy(till.call(new Pay("c", Fee.BEFORE))::join)
+                    .as("with an id that is in use")
+                    .hasMessageContaining("FAILED");
+            assertThat(till.call(new Fees()).get()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void revision9ExecutesSuchACommandAsItDid(@TempDir Path home) throws Exception {
+        Files.write(
+                home.resolve("member.key"),
+                List.of(
+                        "concordat-member 9",
+                        "new",
+                        "01".repeat(16),
+                        "02".repeat(32),
+                        "03".repeat(32),
+                        "04".repeat(32),
+                        "till"));
+        try (Node node = Concordat.node(home)
+                .raft("one=127.0.0.1:1")
+                .set("client.timeout", "60s")
+                .host("till", Till::new)
+                .start()) {
+            assertThat(node.configuration().revision()).isEqualTo(9);
+            TypedGroup<Request, Object> till = node.group("till", CODEC);
+            till.call(new Pay("a", Fee.BEFORE)).get();
+            till.call(new Pay("a", Fee.BEFORE)).get();
+            assertThat(till.call(new Fees()).get()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aSimulationNamesTheMistake() {
+        Workload workload = Workload.typed(
+                Till::new, CODEC, random -> new Pay("id" + random.below(1_000), Fee.AFTER), random -> new Fees(), () ->
+                        (command, reply) -> {});
+        Simulation simulation = Simulation.of(new RaftFactory())
+                .workload(workload)
+                .callers("shop")
+                .faults("none")
+                .time(Duration.ofSeconds(1));
+        assertThatThrownBy(() -> simulation.seeds(1, 1).run().orThrow())
+                .hasMessageContaining("has changed the state outside its action");
+    }
+}
