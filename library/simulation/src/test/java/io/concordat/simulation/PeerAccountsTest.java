@@ -40,7 +40,7 @@ class PeerAccountsTest {
         assertThat(millisToCatchUp("pbft", 40)).isLessThan(5_000);
     }
 
-    /** Most idle PBFT groups first wait for the turns of others, which may last a minute. */
+    /** Idle PBFT groups catch up in turns, 24 at a time. */
     @Tag("nightly")
     @ParameterizedTest
     @CsvSource({"raft, 10000", "pbft, 90000"})

@@ -45,6 +45,11 @@ final class ElectionTurn {
         policy(status).peerIsAwake(now);
     }
 
+    /** See {@link TurnToIdle#peerStaysAwake}. */
+    void peerStaysAwake(long now) {
+        toIdle.peerStaysAwake(now);
+    }
+
     /** See {@link TurnPolicy#cannotSleep}. */
     void cannotSleep(long now, Protocol.Status status) {
         policy(status).cannotSleep(now);

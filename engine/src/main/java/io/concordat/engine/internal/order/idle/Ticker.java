@@ -126,6 +126,8 @@ public final class Ticker {
     public void heard(long now) {
         if (activity == Activity.QUEUED) {
             turn.peerIsAwake(now, protocol.status());
+        } else {
+            turn.peerStaysAwake(now);
         }
     }
 

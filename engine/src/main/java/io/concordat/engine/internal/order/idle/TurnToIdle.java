@@ -11,6 +11,9 @@ final class TurnToIdle implements TurnPolicy {
     /** Long, because the replica then stays awake: on a slow node each further one would keep more from sleeping. */
     private static final long UNTIL_SLEEP_NANOS = 60_000_000_000L;
 
+    /** Several beats of an idle peer. */
+    private static final long PEER_SILENCE_NANOS = 2_000_000_000L;
+
     /** Each member sends heartbeats to each other member. */
     private static final int WEIGHT = 2;
 
@@ -22,6 +25,11 @@ final class TurnToIdle implements TurnPolicy {
     /** It does so only once, so that a peer that never sleeps cannot keep the other groups waiting. */
     private boolean followedPeer;
 
+    /** It has given back one such turn, which does not count as that one time. */
+    private boolean followedInVain;
+
+    private long heardAt;
+
     TurnToIdle(TurnClaim claim) {
         this.claim = claim;
     }
@@ -32,6 +40,13 @@ final class TurnToIdle implements TurnPolicy {
         if (claim.heldFor(UNTIL_SLEEP_NANOS, now)) {
             // A replica that has left its view alone ticks often, and would do so for ever.
             sleepless = inView;
+            claim.release();
+        }
+        if (followedPeer && !followedInVain && claim.held() && now - heardAt >= PEER_SILENCE_NANOS) {
+            // A member that starts sends a message in every group. The turns that this causes differ from node to
+            // node, and would leave no room to follow the peers that really are awake.
+            followedInVain = true;
+            followedPeer = false;
             claim.release();
         }
         boolean needsTurn = idle && !(sleepless && inView);
@@ -50,6 +65,7 @@ final class TurnToIdle implements TurnPolicy {
         }
         sleepless = false;
         followedPeer = false;
+        followedInVain = false;
         claim.release();
         return true;
     }
@@ -57,5 +73,11 @@ final class TurnToIdle implements TurnPolicy {
     @Override
     public void peerIsAwake(long now) {
         followedPeer = followedPeer || claim.takeAhead(now, WEIGHT);
+        heardAt = now;
+    }
+
+    /** A message has arrived while the replica was not waiting for a turn. */
+    void peerStaysAwake(long now) {
+        heardAt = now;
     }
 }

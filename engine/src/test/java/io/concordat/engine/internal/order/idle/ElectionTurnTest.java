@@ -50,6 +50,19 @@ class ElectionTurnTest {
     }
 
     @Test
+    void aTurnForAPeerThatFallsSilentIsGivenBackButOnlyOnce() {
+        Protocol.Status backup = new Protocol.Status(Protocol.Role.BACKUP, 0, 1, 0, 1, Hash.ZERO, 1, "", false);
+        ElectionTurn replica = replicas.get(FIRST_WAITING);
+        replica.peerIsAwake(SECOND, backup);
+        replica.peerStaysAwake(2 * SECOND);
+        assertThat(backupTicks(FIRST_WAITING, 3, true)).isTrue();
+        assertThat(backupTicks(FIRST_WAITING, 4, true)).isFalse();
+
+        replica.peerIsAwake(5 * SECOND, backup);
+        assertThat(backupTicks(FIRST_WAITING, 30, true)).isTrue();
+    }
+
+    @Test
     void anIdlePbftReplicaNeedsATurnAndOneWithWorkDoesNot() {
         assertThat(backupTicks(FIRST_WAITING, 1, true)).isFalse();
         assertThat(backupTicks(FIRST_WAITING, 1, false)).isTrue();
