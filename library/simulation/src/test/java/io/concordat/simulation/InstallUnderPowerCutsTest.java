@@ -11,6 +11,7 @@ import io.concordat.simulation.internal.clients.SimulatedClient.ClientBehaviour;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.faults.Healing;
+import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +81,8 @@ class InstallUnderPowerCutsTest {
             SimulationPlan plan = new SimulationPlan(absence.protocol()).with(p -> {
                 p.nodes = absence.nodes();
                 p.clients = 2;
-                p.faults = Set.of();
+                // The turn of a primary may reach the member while it installs, and then delays the clients.
+                p.faults = absence.equals(PBFT) ? Set.of(FaultKind.POWERCUT) : Set.of();
                 p.settings = often;
             });
             cluster = new SimulatedCluster(plan, 7);

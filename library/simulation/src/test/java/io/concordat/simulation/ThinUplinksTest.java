@@ -69,9 +69,18 @@ class ThinUplinksTest {
 
     @Tag("nightly")
     @ParameterizedTest
-    @CsvSource({"pbft, 1, 1, 50, 17000", "pbft, 4, 40, 1, 200000", "raft, 1, 1, 50, 17000", "raft, 4, 40, 1, 200000"})
-    void smallWritesWorkSoonAfterAnOverload(String protocol, int megabits, int sessions, int writers, int bytes) {
-        start(protocol, Map.of());
+    @CsvSource({
+        "pbft, 1, 1, 50, 17000, 5s",
+        "pbft, 4, 40, 1, 200000, 5s",
+        "pbft, 1, 1, 50, 17000, off",
+        "pbft, 4, 40, 1, 200000, off",
+        "raft, 1, 1, 50, 17000, off",
+        "raft, 4, 40, 1, 200000, off"
+    })
+    void smallWritesWorkSoonAfterAnOverload(
+            String protocol, int megabits, int sessions, int writers, int bytes, String rotation) {
+        cluster = new CrowdedCluster(protocol, 1, Map.of("pbft.rotation-interval", rotation));
+        cluster.millisUntilReady();
         long term = term();
         ClientSession small = open();
         write(megabits * MEGABIT, sessions, writers, bytes);
@@ -81,7 +90,10 @@ class ThinUplinksTest {
         Outcome outcome = cluster.await(small.submit(Bytes.EMPTY, TIMEOUT));
 
         assertThat(outcome).isInstanceOf(Outcome.Reply.class);
-        assertThat(term()).isEqualTo(term);
+        long turns = rotation.equals("off")
+                ? 0
+                : cluster.now() / Duration.ofSeconds(5).toNanos();
+        assertThat(term()).isBetween(term, term + turns);
     }
 
     /** A command that was sent is executed before all later ones of its session, even if its caller has given up. */
