@@ -12,6 +12,7 @@ import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.Checkpoint;
 import io.concordat.pbft.PbftMessage.Fetch;
+import io.concordat.pbft.PbftMessage.Forward;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.PbftMessage.StateRequest;
 import io.concordat.pbft.PbftMessage.ViewChange;
@@ -180,7 +181,8 @@ final class ExcessMessages {
                 keepAlives.values().forEach(bundle -> replica.sendAll(replica.forward(bundle)));
             }
             if (phase < BURST_TICKS && burst != null) {
-                replica.sendAll(replica.forward(burst));
+                // As copies that a slow link has held back. With a false slot, only the allowance would limit them.
+                replica.sendAll(new Forward(burst, 1));
             }
         }
     }
