@@ -114,6 +114,8 @@ public final class GreyEpisode {
         pass(TIMEOUT_MILLIS);
         if (!checks.broken() && setsThePace) {
             invariants.goesOn(executed.get((int) (SETTLING_MILLIS / STEP_MILLIS)), newestExecuted(), SETTLING_MILLIS);
+        } else if (!checks.broken() && hadTurn && 2 * sample.executed < sample.sent) {
+            servesAfterTurn(node, invariants);
         } else if (!checks.broken()) {
             invariants.quorumServes(sample.sent, sample.executed, SETTLING_MILLIS);
             if (!hadTurn) {
@@ -122,6 +124,22 @@ public final class GreyEpisode {
         }
         GreyFaults.heal(cluster, kind, node);
         clients.forEach(client -> client.rest(false));
+    }
+
+    /** The broken host may waste its turn, but the group must take it away and serve again. */
+    private void servesAfterTurn(SimulatedNode broken, HealthInvariants invariants) {
+        long at = SETTLING_MILLIS + SAMPLE_MILLIS + TIMEOUT_MILLIS;
+        for (; hasTurn(broken) && at < 2 * SETTLING_MILLIS; at += STEP_MILLIS) {
+            write(new Sample());
+            pass(STEP_MILLIS);
+        }
+        Sample sample = new Sample();
+        for (long passed = 0; passed < SAMPLE_MILLIS; passed += STEP_MILLIS) {
+            write(sample);
+            pass(STEP_MILLIS);
+        }
+        pass(TIMEOUT_MILLIS);
+        invariants.quorumServes(sample.sent, sample.executed, at);
     }
 
     /**
