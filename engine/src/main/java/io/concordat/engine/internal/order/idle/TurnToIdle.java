@@ -14,6 +14,9 @@ final class TurnToIdle implements TurnPolicy {
     /** Several beats of an idle peer. */
     private static final long PEER_SILENCE_NANOS = 2_000_000_000L;
 
+    /** Enough for the starts of several members. A faulty peer gains no more than this by falling silent. */
+    private static final long MOST_IN_VAIN_NANOS = 10_000_000_000L;
+
     /** Each member sends heartbeats to each other member. */
     private static final int WEIGHT = 2;
 
@@ -25,9 +28,10 @@ final class TurnToIdle implements TurnPolicy {
     /** It does so only once, so that a peer that never sleeps cannot keep the other groups waiting. */
     private boolean followedPeer;
 
-    /** It has given back one such turn, which does not count as that one time. */
-    private boolean followedInVain;
+    /** How long it has held such turns that it gave back. They do not count as that one time. */
+    private long inVain;
 
+    private long followedAt;
     private long heardAt;
 
     TurnToIdle(TurnClaim claim) {
@@ -42,10 +46,11 @@ final class TurnToIdle implements TurnPolicy {
             sleepless = inView;
             claim.release();
         }
-        if (followedPeer && !followedInVain && claim.held() && now - heardAt >= PEER_SILENCE_NANOS) {
+        boolean peersAreSilent = followedPeer && claim.held() && now - heardAt >= PEER_SILENCE_NANOS;
+        if (peersAreSilent && inVain + now - followedAt <= MOST_IN_VAIN_NANOS) {
             // A member that starts sends a message in every group. The turns that this causes differ from node to
             // node, and would leave no room to follow the peers that really are awake.
-            followedInVain = true;
+            inVain += now - followedAt;
             followedPeer = false;
             claim.release();
         }
@@ -65,14 +70,17 @@ final class TurnToIdle implements TurnPolicy {
         }
         sleepless = false;
         followedPeer = false;
-        followedInVain = false;
+        inVain = 0;
         claim.release();
         return true;
     }
 
     @Override
     public void peerIsAwake(long now) {
-        followedPeer = followedPeer || claim.takeAhead(now, WEIGHT);
+        if (!followedPeer) {
+            followedPeer = claim.takeAhead(now, WEIGHT);
+            followedAt = now;
+        }
         heardAt = now;
     }
 

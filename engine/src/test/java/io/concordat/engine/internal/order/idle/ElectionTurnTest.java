@@ -50,7 +50,7 @@ class ElectionTurnTest {
     }
 
     @Test
-    void aTurnForAPeerThatFallsSilentIsGivenBackButOnlyOnce() {
+    void aTurnForAPeerThatFallsSilentIsGivenBackForTenSecondsInAll() {
         Protocol.Status backup = new Protocol.Status(Protocol.Role.BACKUP, 0, 1, 0, 1, Hash.ZERO, 1, "", false);
         ElectionTurn replica = replicas.get(FIRST_WAITING);
         replica.peerIsAwake(SECOND, backup);
@@ -59,7 +59,11 @@ class ElectionTurnTest {
         assertThat(backupTicks(FIRST_WAITING, 4, true)).isFalse();
 
         replica.peerIsAwake(5 * SECOND, backup);
-        assertThat(backupTicks(FIRST_WAITING, 30, true)).isTrue();
+        assertThat(backupTicks(FIRST_WAITING, 7, true)).isFalse();
+
+        replica.peerIsAwake(8 * SECOND, backup);
+        replica.peerStaysAwake(12 * SECOND);
+        assertThat(backupTicks(FIRST_WAITING, 14, true)).isTrue();
     }
 
     @Test
