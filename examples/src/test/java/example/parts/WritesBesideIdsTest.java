@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.Concordat;
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
+import io.concordat.api.DurableStore;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.StateMap;
 import io.concordat.api.StateRequests;
 import io.concordat.api.TypedGroup;
+import io.concordat.node.RocksDbStore;
 import io.concordat.node.TestCluster;
 import io.concordat.raft.RaftFactory;
 import io.concordat.records.RecordCodec;
@@ -38,7 +40,8 @@ class WritesBesideIdsTest {
         BEFORE,
         AFTER,
         INSIDE,
-        NESTED
+        NESTED,
+        CAUGHT
     }
 
     sealed interface Request {}
@@ -47,7 +50,7 @@ class WritesBesideIdsTest {
 
     record Fees() implements Request, Query.Returning<Long> {}
 
-    static final class Till extends RecordMachine<Request> {
+    static class Till extends RecordMachine<Request> {
         private StateMap<Long> fees;
 
         Till() {
@@ -60,6 +63,12 @@ class WritesBesideIdsTest {
             var ids = new StateRequests<>(state, "ids", this, Duration.ofHours(1)).forCommand(Pay.class);
             on.command(Pay.class, (pay, context) -> {
                 chargeIf(pay.fee() == Fee.BEFORE);
+                if (pay.fee() == Fee.CAUGHT) {
+                    assertThatThrownBy(() -> ids.once(pay.id(), context, -1L, () -> {
+                        throw new IllegalStateException("declined after " + chargeIf(true));
+                    }));
+                    return 0L;
+                }
                 long reply = ids.once(pay.id(), context, -1L, () -> {
                     if (pay.fee() == Fee.NESTED) {
                         ids.once(pay.id() + "/fee", context, -1L, () -> chargeIf(true));
@@ -91,6 +100,7 @@ class WritesBesideIdsTest {
             for (int repeat = 0; repeat < 2; repeat++) {
                 assertThatThrownBy(till.call(new Pay("a", Fee.BEFORE))::join).hasMessageContaining("FAILED");
                 assertThatThrownBy(till.call(new Pay("b", Fee.AFTER))::join).hasMessageContaining("FAILED");
+                assertThatThrownBy(till.call(new Pay("e", Fee.CAUGHT))::join).hasMessageContaining("FAILED");
                 assertThat(till.call(new Pay("c", Fee.INSIDE)).get()).isEqualTo(1);
                 assertThat(till.call(new Pay("d", Fee.NESTED)).get()).isEqualTo(2);
             }
@@ -98,6 +108,29 @@ class WritesBesideIdsTest {
                     .as("with an id that is in use")
                     .hasMessageContaining("FAILED");
             assertThat(till.call(new Fees()).get()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void thatHoldsForAStoreThatTheProgramHasOpened(@TempDir Path home) throws Exception {
+        try (RocksDbStore store = new RocksDbStore(home);
+                TestCluster cluster = TestCluster.raft(1)
+                        .set("client.timeout", "60s")
+                        .host("till", () -> new Till() {
+                            @Override
+                            public DurableStore durableStore() {
+                                return store;
+                            }
+
+                            @Override
+                            protected void open(KeyedState heap, Handlers on) {
+                                super.open(store.state(), on);
+                            }
+                        })
+                        .start()) {
+            TypedGroup<Request, Object> till = cluster.group("till", CODEC);
+            assertThatThrownBy(till.call(new Pay("a", Fee.BEFORE))::join).hasMessageContaining("FAILED");
+            assertThat(till.call(new Pay("a", Fee.INSIDE)).get()).isEqualTo(1);
         }
     }
 

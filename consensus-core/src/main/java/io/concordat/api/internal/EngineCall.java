@@ -65,6 +65,9 @@ public interface EngineCall {
         return 0;
     }
 
+    /** As {@link WatchedState#misused}, whichever state the command uses. */
+    default void misused(Mistake mistake) {}
+
     /** Whether the group's state has reached its limit. */
     default boolean isFull() {
         return false;
