@@ -273,12 +273,14 @@ final class DueSnapshots {
 
     /** Takes a snapshot or refuses it; returns false while the previous one is being written. */
     private boolean takeUnlessBusy(GroupMachine machine) {
-        if (ready(true)) {
-            take(machine);
-        } else if (writer.ready(true)) {
-            refuse(NO_BASE);
-        } else {
+        // In this order, because the pool clears the base before the writer becomes ready.
+        if (!writer.ready(true)) {
             return false;
+        }
+        if (base == null) {
+            take(machine);
+        } else {
+            refuse(NO_BASE);
         }
         return true;
     }

@@ -104,13 +104,12 @@ public final class SnapshotWriter {
             if (stopped) {
                 writing.abandon();
             } else if (manifest != null) {
-                rest(began);
                 LOG.info(
                         "snapshot at {}: {} bytes in {} chunks",
                         index,
                         manifest.bytes(),
                         manifest.chunks().size());
-                events.accept(new Event.SnapshotReady(manifest.mark()));
+                end(began, new Event.SnapshotReady(manifest.mark()));
             } else if (replaced) {
                 refuse(writing, began, "a newer state has replaced the one at " + index);
             } else {
@@ -140,11 +139,13 @@ public final class SnapshotWriter {
 
     private void refuse(WriteJob writing, long began, String reason) {
         writing.discard();
-        rest(began);
-        events.accept(new Event.SnapshotRefused(reason));
+        end(began, new Event.SnapshotRefused(reason));
     }
 
-    private void rest(long began) {
+    private void end(long began, Event outcome) {
+        frozenBytes = 0;
+        // Before the writer is ready again, so that whoever finds it ready can rely on that outcome.
+        events.accept(outcome);
         long now = clock.monotonicNanos();
         restUntil = now + REST * (now - began);
         busy = false;

@@ -254,6 +254,30 @@ class SnapshotStoreTest {
     }
 
     @Test
+    void aWriterIsReadyOnlyAfterItHasReportedTheLastSnapshot() throws Exception {
+        DrivenLoop loop = new DrivenLoop();
+        List<Boolean> readyAtReport = new ArrayList<>();
+        SnapshotWriter[] taking = {null};
+        taking[0] = new SnapshotWriter(
+                SnapshotStore.open(folder),
+                Runnable::run,
+                loop,
+                loop,
+                Settings.NONE,
+                outcome -> readyAtReport.add(taking[0].ready(true)));
+
+        taking[0].take(
+                new FrozenGroup(10, 0, States.of(19, 100, 40).freeze(), null),
+                new WriteJob.Metadata(1, Hash.ZERO, States.MEMBERS, Pace.NONE));
+        while (readyAtReport.isEmpty()) {
+            loop.advance(SECOND);
+        }
+
+        assertThat(readyAtReport).containsExactly(false);
+        assertThat(taking[0].ready(true)).isTrue();
+    }
+
+    @Test
     void F22_whatAnInterruptedSnapshotLeftIsRemovedAtTheNextStart() throws Exception {
         Manifest whole = States.write(SnapshotStore.open(folder), 10, States.of(20, 200, 50));
         WriteJob interrupted = States.writing(SnapshotStore.open(folder), 20, States.of(21, 5_000, 400), null);
