@@ -116,9 +116,13 @@ final class ReadingGroup {
         @Override
         protected String execute(String command, Command context) {
             called(command);
+            return command.startsWith("#") ? ids.once(command, context, "", () -> put(command)) : put(command);
+        }
+
+        private String put(String command) {
             String[] pair = command.split("=", -1);
             state.put(Bytes.utf8(pair[0]), Bytes.utf8(pair[1]));
-            return command.startsWith("#") ? ids.once(command, context, "", () -> "") : "";
+            return "";
         }
 
         @Override
