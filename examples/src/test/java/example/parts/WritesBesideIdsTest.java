@@ -12,6 +12,7 @@ import io.concordat.api.Node;
 import io.concordat.api.Query;
 import io.concordat.api.StateMap;
 import io.concordat.api.StateRequests;
+import io.concordat.api.StateTimers;
 import io.concordat.api.TypedGroup;
 import io.concordat.node.RocksDbStore;
 import io.concordat.node.TestCluster;
@@ -20,6 +21,7 @@ import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordMachine;
 import io.concordat.simulation.Simulation;
 import io.concordat.simulation.Workload;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
@@ -41,7 +44,8 @@ class WritesBesideIdsTest {
         AFTER,
         INSIDE,
         NESTED,
-        CAUGHT
+        CAUGHT,
+        OVERDUE
     }
 
     sealed interface Request {}
@@ -72,6 +76,9 @@ class WritesBesideIdsTest {
                 long reply = ids.once(pay.id(), context, -1L, () -> {
                     if (pay.fee() == Fee.NESTED) {
                         ids.once(pay.id() + "/fee", context, -1L, () -> chargeIf(true));
+                    }
+                    if (pay.fee() == Fee.OVERDUE) {
+                        new StateTimers(state, "reminders").set(pay.id(), -1);
                     }
                     return chargeIf(pay.fee() == Fee.INSIDE);
                 });
@@ -131,6 +138,27 @@ class WritesBesideIdsTest {
             TypedGroup<Request, Object> till = cluster.group("till", CODEC);
             assertThatThrownBy(till.call(new Pay("a", Fee.BEFORE))::join).hasMessageContaining("FAILED");
             assertThat(till.call(new Pay("a", Fee.INSIDE)).get()).isEqualTo(1);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BEFORE", "OVERDUE"})
+    void aMachineThatCannotUndoTheCommandGoesOn(Fee fee) throws Exception {
+        try (TestCluster cluster = TestCluster.raft(1)
+                .set("client.timeout", "60s")
+                .host("till", () -> new Till() {
+                    @Override
+                    public Frozen freeze() {
+                        return out -> {};
+                    }
+
+                    @Override
+                    public void restore(InputStream from) {}
+                })
+                .start()) {
+            TypedGroup<Request, Object> till = cluster.group("till", CODEC);
+            long fees = till.call(new Pay("a", fee)).get();
+            assertThat(till.call(new Pay("b", Fee.INSIDE)).get()).isEqualTo(fees + 1);
         }
     }
 

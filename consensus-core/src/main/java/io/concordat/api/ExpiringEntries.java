@@ -34,7 +34,7 @@ final class ExpiringEntries {
 
     private static final Bytes ENDS = Bytes.EMPTY;
 
-    private final KeyedState entries;
+    final KeyedState entries;
     private final KeyedState queue;
     private final String name;
     private final long retentionNanos;

@@ -81,7 +81,7 @@ final class MapRows<K, V> implements Rows.Source<K, V> {
                                     + ", which that record lacks, so a write would lose its value. Keep the component,"
                                     + " or declare @JsonAlias or @JsonIgnoreProperties; see"
                                     + " docs/use/typed-commands.md#change-a-record-later.",
-                            false));
+                            Mistake.Kind.GRAVE));
         }
         return value;
     }

@@ -173,7 +173,7 @@ public final class SortedStateMap<K, V> {
                 // An exception in open would stop the node, so the group or version is refused before it begins.
                 opening.mistakes.add(mistake);
             }
-            WatchedState.report(state, new Mistake(mistake, true));
+            WatchedState.report(state, new Mistake(mistake, Mistake.Kind.TEXT_BOUND));
         }
     }
 

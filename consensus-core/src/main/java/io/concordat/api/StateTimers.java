@@ -30,7 +30,7 @@ public final class StateTimers {
                     new Mistake(
                             "A timer of '" + name + "' has a negative deadline, and would run at once."
                                     + " Probably a sum has overflowed. Use Timers.after, which takes any Duration.",
-                            false));
+                            Mistake.Kind.MINOR));
         }
         timers.set(Bytes.utf8(key), deadlineNanos);
     }

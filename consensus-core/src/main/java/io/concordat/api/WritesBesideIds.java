@@ -13,7 +13,7 @@ final class WritesBesideIds {
             "A command with a request id has changed the state outside its action, so each repeat could make that"
                     + " change again. Move all changes into the action that you pass to once, onceFor or oncePer,"
                     + " and catch no exception of it.",
-            false);
+            Mistake.Kind.MINOR);
 
     private boolean hasId;
     private long atBegin;

@@ -49,7 +49,7 @@ public interface EngineCall {
                             "Request ids or an outbox got a Command or Expiry that the node did not make, so repeats"
                                     + " would reach listeners, and numbers of messages could repeat after a restore."
                                     + " Outside unit tests, pass the original context, and not a wrapper.",
-                            false));
+                            Mistake.Kind.GRAVE));
         }
         return call;
     }

@@ -8,11 +8,23 @@ import java.util.concurrent.ConcurrentHashMap;
  * A use of the state that would give a wrong result.
  *
  * @param text names the cause and the cure
- * @param ofTextBound one engine revision has refused only this kind
  */
-public record Mistake(String text, boolean ofTextBound) {
+public record Mistake(String text, Kind kind) {
+    public enum Kind {
+        /** Fails its call, even if that stops a group whose machine cannot be rolled back. */
+        GRAVE,
+        /** As {@link #GRAVE}. One engine revision has refused only this kind. */
+        TEXT_BOUND,
+        /** Fails only a call that can be undone, because a client could otherwise stop the group. */
+        MINOR
+    }
+
     private static final int MOST_WARNINGS = 100;
     private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
+
+    public boolean ofTextBound() {
+        return kind == Kind.TEXT_BOUND;
+    }
 
     /** Where no engine runs the call, as on a reader's thread. */
     void logOnce() {

@@ -24,8 +24,8 @@ import java.util.Map;
 
 /**
  * Half breaks one host of a healthy cluster under a light, steady load, and tells {@link HealthInvariants} what
- * happens. It comes before the other faults of a seed, because among them no bound on progress would hold. It ends
- * before the kernel gives up a connection, which would hide that a member noticed nothing by itself.
+ * happens. It comes before the other faults of a seed, because among them no bound on progress would hold. Its
+ * first sample ends before the kernel gives up a connection, which would hide that a member noticed nothing by itself.
  */
 public final class GreyEpisode {
     private static final long STEP_MILLIS = 100;
@@ -114,7 +114,7 @@ public final class GreyEpisode {
         pass(TIMEOUT_MILLIS);
         if (!checks.broken() && setsThePace) {
             invariants.goesOn(executed.get((int) (SETTLING_MILLIS / STEP_MILLIS)), newestExecuted(), SETTLING_MILLIS);
-        } else if (!checks.broken() && hadTurn && 2 * sample.executed < sample.sent) {
+        } else if (!checks.broken() && hadTurn && !HealthInvariants.isEnough(sample.sent, sample.executed)) {
             servesAfterTurn(node, invariants);
         } else if (!checks.broken()) {
             invariants.quorumServes(sample.sent, sample.executed, SETTLING_MILLIS);
@@ -126,7 +126,10 @@ public final class GreyEpisode {
         clients.forEach(client -> client.rest(false));
     }
 
-    /** The broken host may waste its turn, but the group must take it away and serve again. */
+    /**
+     * The broken host may waste its turn, but the group must serve again afterwards. By then, a connection that the
+     * kernel gave up may have helped.
+     */
     private void servesAfterTurn(SimulatedNode broken, HealthInvariants invariants) {
         long at = SETTLING_MILLIS + SAMPLE_MILLIS + TIMEOUT_MILLIS;
         for (; hasTurn(broken) && at < 2 * SETTLING_MILLIS; at += STEP_MILLIS) {

@@ -29,10 +29,14 @@ public final class HealthInvariants {
                 () -> lag + "it reports that the group is at " + member.getCatchUpIndex());
     }
 
+    public static boolean isEnough(long sent, long executed) {
+        return 2 * executed >= sent;
+    }
+
     /** Of the commands that were sent from {@code afterMillis} after the fault began. */
     public void quorumServes(long sent, long executed, long afterMillis) {
         checks.require(
-                2 * executed >= sent,
+                isEnough(sent, executed),
                 "healthy-quorum-serves",
                 () -> "from " + afterMillis + " ms after " + fault + ", " + executed + " of " + sent
                         + " commands were executed");
