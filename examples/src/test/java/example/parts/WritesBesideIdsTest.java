@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
@@ -142,13 +142,16 @@ class WritesBesideIdsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BEFORE", "OVERDUE"})
-    void aMachineThatCannotUndoTheCommandGoesOn(Fee fee) throws Exception {
+    @CsvSource({"BEFORE, false", "OVERDUE, false", "BEFORE, true"})
+    void aMachineThatCannotUndoTheCommandGoesOn(Fee fee, boolean freezeFails) throws Exception {
         try (TestCluster cluster = TestCluster.raft(1)
                 .set("client.timeout", "60s")
                 .host("till", () -> new Till() {
                     @Override
                     public Frozen freeze() {
+                        if (freezeFails) {
+                            throw new IllegalStateException("no copy");
+                        }
                         return out -> {};
                     }
 
