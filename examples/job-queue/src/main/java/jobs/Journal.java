@@ -29,6 +29,9 @@ public record Journal(Path file) implements TypedChanges.Listener<Request, Objec
     }
 
     @Override
+    public void changedWithoutCommand(long index) {} // By default, a timer that publishes nothing is a gap.
+
+    @Override
     public void gap(long index) {
         append(index, " changes up to here may be missing");
     }

@@ -173,6 +173,7 @@ final class TutorialShell implements AutoCloseable {
         List<String> changes = withoutIndexes(lines(journal).stream());
         assertThat(changes).filteredOn(line -> line.contains("Job[")).doesNotHaveDuplicates();
         assertThat(changes).anyMatch(line -> line.startsWith("Cancel[number=3]"));
+        assertThat(changes).noneMatch(line -> line.contains("may be missing"));
     }
 
     @Override
