@@ -4,6 +4,7 @@ import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.net.internal.keys.SecretFile;
 import io.concordat.text.internal.Logs;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +19,11 @@ public record ClientFile(Ed25519Key key, boolean admin) {
 
     /** Throws {@link ConfigRefused}, also when others may read the file. */
     public static ClientFile read(Path file) {
+        if (file.endsWith(ADMIN) && Files.notExists(file)) {
+            throw ConfigRefused.usage(
+                    "there is no file " + file + ", and this needs an administrator's key",
+                    "a directory written by `concordat init` or `concordat client add --role admin`");
+        }
         ClientFile identity = parse(TomlFile.content(file), file.toString());
         try {
             SecretFile.check(file);

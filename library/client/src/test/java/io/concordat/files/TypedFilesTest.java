@@ -52,6 +52,12 @@ class TypedFilesTest {
     }
 
     @Test
+    void aDirectoryWithoutAnAdministratorsKeyNamesTheCure() {
+        assertThatThrownBy(() -> ClientFile.read(home.resolve(ClientFile.ADMIN)))
+                .hasMessageContaining("needs an administrator's key");
+    }
+
+    @Test
     void aWindowsPathStandsInSingleQuotes() throws IOException {
         String text = "node = 1\nform.secret-file = 'C:\\keys\\new'";
         NodeFile read = node(text, "UTF-8");

@@ -286,7 +286,7 @@ public final class MachineCatalog {
                 what + " is needed in version '" + needed + "', and this member has only " + present,
                 "a program that has version '" + needed + "' too"
                         + (followsLog || MachineOnDisk.ownVersion(needed).equals(needed)
-                                ? ""
+                                ? "; for --machine, its class, or CLASS:VERSION"
                                 : ": host the machine with Concordat.onDisk"));
     }
 
