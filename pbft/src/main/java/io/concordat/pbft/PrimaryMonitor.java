@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether this member suspects its primary. It owns the only timer, and sends nothing.
  *
- * <p><b>The timer</b> runs for one thing at a time: a NEW-VIEW, or a round of the oldest requests ({@link
- * PendingRequests}). It restarts when that is done, so it measures the progress of the primary and not the length of a
+ * <p><b>The timer</b> runs for one thing at a time: a NEW-VIEW, a round of the oldest requests ({@link
+ * PendingRequests}), or a slot. It restarts when that is done, so it measures the progress of the primary and not the length of a
  * queue. A suspicion ends with its reason.
  *
  * <p><b>The clock</b> is the member's own. It advances by at most 10 ms per tick, and stands while the member could not
@@ -63,7 +63,9 @@ final class PrimaryMonitor {
     enum Awaited {
         NOTHING,
         NEW_VIEW,
-        ROUND
+        ROUND,
+        /** The next slot in flight, while another member waits for a checkpoint. Its number counts as the round. */
+        SLOT
     }
 
     /** Whether this member can judge the primary. */
@@ -223,7 +225,12 @@ final class PrimaryMonitor {
                     TIMEOUTS_OF_SILENCE * config.requestNanos(), IDLE_BEATS_OF_SILENCE * config.idleBeatNanos());
             return idleSilence >= allowed ? "has sent nothing for " + idleSilence / 1_000_000 + " ms" : null;
         } else if (waited >= patience() || now - startedAt >= config.longestNanos()) {
-            String what = seen.awaited() == Awaited.NEW_VIEW ? "has not begun the view in " : "let a request wait for ";
+            String what =
+                    switch (seen.awaited()) {
+                        case NEW_VIEW -> "has not begun the view in ";
+                        case SLOT -> "has left a slot undecided for ";
+                        default -> "let a request wait for ";
+                    };
             return what + (now - startedAt) / 1_000_000 + " ms";
         } else if (silence >= TIMEOUTS_OF_SILENCE * config.requestNanos()) {
             return "has sent nothing for " + silence / 1_000_000 + " ms";

@@ -172,6 +172,22 @@ class DateToleranceTest {
         return flight.message() instanceof Announcement;
     }
 
+    @Test
+    void aMisdatedEmptySlotDoesNotHoldUpTheRecoveryOfAnIdleGroup() {
+        group.member(1).wallMillis = NOON - HOUR;
+        group.member(4).wipe();
+        group.member(4).start();
+        for (int i = 0; i < 500 && group.sent.stream().noneMatch(flight -> flight.matches(Phase.PRE_PREPARE)); i++) {
+            group.pass(10);
+        }
+        assertThat(group.sent).anyMatch(flight -> flight.matches(Phase.PRE_PREPARE));
+        group.member(1).wallMillis = NOON;
+
+        group.pass(15_000);
+
+        assertThat(group.member(4).protocol.status().recovery()).isEmpty();
+    }
+
     private void passInTheCalendarToo(int seconds) {
         for (int tenth = 0; tenth < 10 * seconds; tenth++) {
             group.all.forEach(member -> member.wallMillis += 100);
