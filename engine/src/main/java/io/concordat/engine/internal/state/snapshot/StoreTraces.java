@@ -204,6 +204,7 @@ public final class StoreTraces {
                 + " log may need, up to index " + StoreCheckpoints.newestIndex(kept) + ". If this data/ is an older"
                 + " copy, or its volume is not mounted, stop the node now, and follow"
                 + " docs/use/durable-state.md#a-missing-or-older-log. If the other log is lost or no longer needed,"
+                + " or the cause is only that this member has stopped with a full disk,"
                 + " stop the node, and run `concordat discard other-log DIR`";
     }
 
