@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
+import io.concordat.change.internal.EpochHistory;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
+import io.concordat.simulation.internal.disk.SimulatedDisk;
 import io.concordat.simulation.internal.machines.Table;
 import io.concordat.simulation.internal.machines.TableWorkload;
 import io.concordat.simulation.internal.plan.ChangeKind;
@@ -91,6 +93,41 @@ class RemovedGroupsTest {
         script.pass(1_000);
         assertThat(node.leftovers()).containsExactly(1);
         assertThat(script.cluster.node(1).leftovers()).isEmpty();
+        script.heals();
+    }
+
+    /** The copy says that the group is new here, but the member has run it since. */
+    @Test
+    void aRollbackToWhenAGroupWasBeingAddedCostsItsPromisesToo() {
+        ScriptedChanges script = withOneTenant("raft");
+        script.change(RemovedGroupsTest::removed);
+        SimulatedNode node = script.cluster.node(3);
+        script.pass(1_000);
+        EpochHistory known = node.files.history();
+        SimulatedDisk.Image copy = node.disk.image();
+        CompletableFuture<?> creation = script.administrator.change(RemovedGroupsTest::created, TIMEOUT);
+        while (node.monitor.handoverStep() != HandoverStep.SWITCHING && !creation.isDone()) {
+            copy = node.disk.groups().contains(2) ? node.disk.image() : copy;
+            script.cluster.time.runUntil(script.cluster.time.now() + 5_000);
+        }
+        assertThat(copy.slots()).containsKey(2);
+        script.await(creation);
+        script.pass(1_000);
+        node.crash();
+        node.start();
+        script.until("the member runs the new group", node::intact);
+        script.pass(2_000);
+
+        // A leader that remembers what the member has acknowledged would notice the loss for it.
+        script.cluster.nodes.forEach(SimulatedNode::crash);
+        node.disk.restore(copy, false);
+        node.lostState();
+        node.rolledBack();
+        node.files.forgetEpochs();
+        node.files.learned(known);
+        script.cluster.nodes.forEach(SimulatedNode::start);
+
+        script.until("each of its groups has recovered", node::intact);
         script.heals();
     }
 

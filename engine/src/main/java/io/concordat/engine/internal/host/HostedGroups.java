@@ -285,6 +285,12 @@ public final class HostedGroups {
             }
         }
         Configuration with = Objects.requireNonNull(next.configuration());
+        for (GroupDefinition group : with.groups()) {
+            GroupHost waiting = group.since() > configuration.epoch() ? groups.get(group.id()) : null;
+            if (stateLost && waiting != null) {
+                waiting.rolledBack("the disk was found to be an older copy while this group was added");
+            }
+        }
         List<GroupDefinition> added = with.groups().stream()
                 .filter(group -> !groups.containsKey(group.id()) && !hasRemoved(group.id()))
                 .toList();
@@ -298,7 +304,7 @@ public final class HostedGroups {
                                 group,
                                 next.forGroup(group.id(), group.since()),
                                 node.peers.incarnations.starts(),
-                                !stateLost),
+                                stateLost ? RecordLog.Past.LOST : RecordLog.Past.NONE),
                         with));
         CompletableFuture<Void> unused = CompletableFuture.allOf(recorded.toArray(CompletableFuture[]::new))
                 .thenRun(then);

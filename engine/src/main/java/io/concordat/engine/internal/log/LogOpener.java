@@ -47,9 +47,11 @@ final class LogOpener {
         slots.logIsIn(setup.history(), setup.incarnation());
     }
 
-    OpenedLog unbegun(OwnIncarnations starts, boolean fresh) {
+    OpenedLog unbegun(OwnIncarnations starts, RecordLog.Past past) {
         Watermark found = slots.found();
-        boolean lost = found == null ? !fresh : found.stateLost() || slots.copiedWhileRunning();
+        boolean lost = found == null
+                ? past != RecordLog.Past.NONE
+                : past == RecordLog.Past.LOST || found.stateLost() || slots.copiedWhileRunning();
         slots.start(starts, HardState.INITIAL, LogTail.EMPTY, null, lost);
         Recovery recovery = lost ? new Recovery.StateLoss("the log of the group is missing") : new Recovery.Intact();
 

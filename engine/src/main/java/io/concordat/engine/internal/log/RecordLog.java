@@ -79,11 +79,19 @@ public final class RecordLog {
     /**
      * The log of a group that began after epoch 0 and has not entered an epoch on this disk. Writes nothing. A write of
      * the hard state records that the group is new here, and so has lost nothing.
-     *
-     * @param fresh whether this node cannot have taken part in the group, even if its records are missing
      */
-    public static OpenedLog unbegun(LogSetup setup, OwnIncarnations starts, boolean fresh) throws StorageException {
-        return new LogOpener(setup).unbegun(starts, fresh);
+    public static OpenedLog unbegun(LogSetup setup, OwnIncarnations starts, Past past) throws StorageException {
+        return new LogOpener(setup).unbegun(starts, past);
+    }
+
+    /** What a node knows, apart from the records of a group, about its promises in that group. */
+    public enum Past {
+        /** It cannot have taken part, even if the records are missing. */
+        NONE,
+        /** Only the records can show that it has not. */
+        AS_RECORDED,
+        /** It has lost state, so records that show nothing may be from an older copy. */
+        LOST
     }
 
     /**

@@ -199,7 +199,7 @@ class LogWriterTest {
         RecordLog.unbegun(
                 new RecordLog.LogSetup(disk, node.context, LogFixture.GENESIS, LogFixture.SELF, Limits.DEFAULTS),
                 node.opened.log().starts(),
-                false);
+                RecordLog.Past.AS_RECORDED);
 
         assertThat(disk.asked).isEmpty();
     }

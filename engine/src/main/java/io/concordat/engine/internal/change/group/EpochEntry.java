@@ -168,7 +168,22 @@ public final class EpochEntry {
 
     private void begin(EpochHistory next, Source source) {
         busy = true;
-        owner.prepare(next, stateLost() && !lossEndsIn(next), setup -> owner.post(() -> leave(next, source, setup)));
+        boolean lost = entersWithLoss(next);
+        owner.prepare(
+                next,
+                lost,
+                setup -> owner.post(() -> {
+                    if (!lost && entersWithLoss(next)) {
+                        // The groups that were added meanwhile may have missed the proof of the rollback.
+                        begin(next, source);
+                    } else {
+                        leave(next, source, setup);
+                    }
+                }));
+    }
+
+    private boolean entersWithLoss(EpochHistory next) {
+        return stateLost() && !lossEndsIn(next);
     }
 
     private boolean lossEndsIn(EpochHistory next) {
