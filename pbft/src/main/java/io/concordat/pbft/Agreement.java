@@ -99,7 +99,7 @@ final class Agreement {
                 || (open < overlap && undecidedBytes() <= (core.config.open() - 1L) * core.limits.batchBytes());
     }
 
-    private long undecidedBytes() {
+    long undecidedBytes() {
         return core.slots.above(execution.executed(), core.config.window()).stream()
                 .mapToLong(Slot::heapBytes)
                 .sum();

@@ -11,6 +11,7 @@ import io.concordat.config.Settings;
 import io.concordat.pbft.Certificates.Phase;
 import io.concordat.pbft.Certificates.Statement;
 import io.concordat.pbft.PbftMessage.Announcement;
+import io.concordat.pbft.PbftMessage.Beat;
 import io.concordat.pbft.PbftMessage.PrePrepare;
 import io.concordat.pbft.TestGroup.Flight;
 import io.concordat.protocol.Dates;
@@ -186,6 +187,26 @@ class DateToleranceTest {
         group.pass(15_000);
 
         assertThat(group.member(4).protocol.status().recovery()).isEmpty();
+    }
+
+    @Test
+    void aMemberThatWaitsOnAndOffDoesNotKeepASilentPrimary() {
+        group = new TestGroup(7);
+        group.pass(600);
+        group.lose(flight -> flight.from() == 7 || (flight.from() == 1 && flight.to() > 4));
+        group.propose(1, 1);
+        group.settle();
+        group.lose(flight -> flight.from() == 7 || flight.from() == 1 || flight.to() == 1);
+
+        for (int tenth = 0; tenth < 100; tenth++) {
+            boolean waits = tenth / 5 % 2 == 0;
+            for (int to = 2; to < 7; to++) {
+                group.deliver(new Flight(7, to, new Beat(0, 1, 0, true, false, waits, false, 0)));
+            }
+            group.pass(100);
+        }
+
+        assertThat(group.member(2).view()).isPositive();
     }
 
     private void passInTheCalendarToo(int seconds) {
