@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Decides whether this member suspects its primary. It owns the only timer, and sends nothing.
  *
  * <p><b>The timer</b> runs for one thing at a time: a NEW-VIEW, a round of the oldest requests ({@link
- * PendingRequests}), or a slot. It restarts when that is done, so it measures the progress of the primary and not the length of a
- * queue. A suspicion ends with its reason.
+ * PendingRequests}), or a slot. It restarts when that is done, so it measures the progress of the primary and not the
+ * length of a queue. A suspicion ends with its reason.
  *
  * <p><b>The clock</b> is the member's own. It advances by at most 10 ms per tick, and stands while the member could not
  * see a proposal through. So a paused, cold or crowded member is patient by itself, and so is one whose proposal is

@@ -252,8 +252,8 @@ public final class SimulatedNode {
 
     /**
      * A durable store that has outlived a lost disk stays when its group is removed. So does one with a checkpoint that
-     * a full disk could not note. So an operator stops the node, runs {@code concordat discard other-log}, and starts it
-     * again.
+     * a full disk could not note. So an operator stops the node, runs {@code concordat discard other-log}, and starts
+     * it again.
      */
     public void discardOtherLog() {
         List<InMemoryFolder> keeping = disk.groupsWithFiles().stream()
