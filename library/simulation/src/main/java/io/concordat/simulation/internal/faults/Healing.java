@@ -40,6 +40,9 @@ public final class Healing {
     /** Longer than a hanging write, a full link or a connection to an ended incarnation can last. */
     private static final long REMNANTS_BOUND = 10_000 * MILLI;
 
+    /** In the seeds with slow snapshots. Most of it is the cached replies of a flood. */
+    private static final long LARGEST_SLOW_SNAPSHOT_BYTES = 256 << 10;
+
     private static final long REQUEST_TIMEOUT = 15_000 * MILLI;
     /** Long enough to show a cluster time that has stopped. */
     private static final long IDLE = 1_000 * MILLI;
@@ -63,12 +66,12 @@ public final class Healing {
     /** Clients are served again, although the adversaries continue. */
     public void recover() {
         awaitRemnants();
-        nodes().stream()
-                .map(this::replication)
-                .flatMap(Optional::stream)
-                .distinct()
-                .forEach(epoch -> epoch.calmFrom(term()));
+        calm();
+        long began = time.now();
         awaitLastEpoch();
+        if (snapshotNanos() > BOUND && time.now() - began > REMNANTS_BOUND) {
+            calm(); // The primaries have taken turns while a slow base was written.
+        }
         await("every-request-answered", () -> inFlight() == 0, () -> inFlight() + " requests are unanswered");
         serve(clients, false);
         if (cluster.byzantine.any()) {
@@ -198,17 +201,32 @@ public final class Healing {
                         + " still store group " + group);
     }
 
+    /** Changes of the view count from now on. */
+    private void calm() {
+        nodes().stream()
+                .map(this::replication)
+                .flatMap(Optional::stream)
+                .distinct()
+                .forEach(epoch -> epoch.calmFrom(term()));
+    }
+
     /** This needs no load. */
     private void awaitLastEpoch() {
         await(
                 "members-reach-last-epoch",
-                BOUND + cluster.turnNanos(),
+                BOUND + cluster.turnNanos() + snapshotNanos(),
                 () -> cluster.epochs.inForce() == epoch()
                         && cluster.nodes.size()
                                 == cluster.epochs.newest().roster().members().size()
                         && nodes().stream().allMatch(node -> node.runsIn(epoch())),
                 () -> "epoch " + epoch() + " is the last, and " + cluster.epochs.inForce() + " is in force; "
                         + describe());
+    }
+
+    /** The time to write a snapshot at the agreed rate. A member that is behind waits for the base of the epoch. */
+    private long snapshotNanos() {
+        long rate = cluster.epochs.newest().settings().bytes("snapshot.write-rate", "128MiB");
+        return LARGEST_SLOW_SNAPSHOT_BYTES * 1_000 * MILLI / Math.max(1, rate);
     }
 
     private long epoch() {
@@ -245,6 +263,7 @@ public final class Healing {
         // A draft that stays open blocks every purge of its member.
         nodes().forEach(node -> await(
                 "drafts-end",
+                BOUND + snapshotNanos(),
                 () -> node.host()
                         .filter(host -> host.metrics(group).getSnapshotUnderWay())
                         .isEmpty(),
