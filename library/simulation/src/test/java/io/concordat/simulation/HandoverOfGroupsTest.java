@@ -6,13 +6,19 @@ import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
+import io.concordat.change.Right;
 import io.concordat.change.internal.parts.Revisions;
+import io.concordat.simulation.internal.clients.GuestClient;
 import io.concordat.simulation.internal.clients.SimulatedAdministrator;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.plan.HandoverStep;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.simulation.internal.world.Configurations;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,20 +61,28 @@ class HandoverOfGroupsTest {
         script.heals();
     }
 
-    /** A full disk keeps the other groups awake, so they use up the turns. Node 3 is the primary of group 2. */
+    /**
+     * A full disk keeps the other groups awake, so they use up the turns. The change concerns only group 2, so no
+     * handover makes them give one back. Node 3 is its primary.
+     */
     @Test
     void aGroupThatHoldsAChangeNeedsNoTurnToReplaceASilentPrimary() {
         ScriptedChanges script = new ScriptedChanges(
                 plan("pbft").with(plan -> plan.oneElectionTurn = true),
                 cluster -> cluster.changes.idleGroups() && cluster.changes.revision() == Revisions.NEWEST);
         script.change(next -> next.withGroup(Configurations.group(3, 0, next.epoch())));
-        script.cluster.node(4).disk.faults().low = true;
+        script.cluster.node(1).disk.faults().low = true;
         script.renew();
         script.pass(3_000);
         script.atFirst(HandoverStep.SWITCHING, first -> script.isolate(script.cluster.node(3), true));
+        Bytes key = GuestClient.key(script.cluster, script.epoch()).publicKey();
         long began = script.cluster.time.now();
 
-        script.renew();
+        script.change(next -> {
+            List<EnrolledClient> clients = new ArrayList<>(next.clients());
+            clients.add(new EnrolledClient(GuestClient.NAME, key, false));
+            return next.withClients(clients).withRights(key, List.of(Right.write(Configurations.name(2), "")));
+        });
 
         assertThat(script.cluster.time.now() - began).isLessThan(4_000 * MILLI);
     }
