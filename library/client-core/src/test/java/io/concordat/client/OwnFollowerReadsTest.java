@@ -20,7 +20,7 @@ class OwnFollowerReadsTest {
     private static final Duration SOON = Duration.ofMillis(200);
 
     private static CompletableFuture<Outcome> read(ClientCore client) {
-        return client.queryAtOwnFollower(Bytes.utf8("q"), 2, LONG);
+        return client.queries.queryAtOwnFollower(Bytes.utf8("q"), 2, LONG);
     }
 
     @Test

@@ -15,7 +15,6 @@ import io.concordat.client.internal.DialerByName;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.client.internal.KnownEpochs;
-import io.concordat.client.internal.ObservedCalls;
 import io.concordat.client.internal.link.Backoff;
 import io.concordat.client.internal.link.ClientContext;
 import io.concordat.client.internal.link.ClientSetup;
@@ -27,9 +26,6 @@ import io.concordat.client.internal.link.NodeConnections;
 import io.concordat.client.internal.link.Rejection;
 import io.concordat.client.internal.link.Setups;
 import io.concordat.client.internal.reads.IdempotentRequests;
-import io.concordat.client.internal.reads.OwnFollowerReads;
-import io.concordat.client.internal.reads.ReplicaReads;
-import io.concordat.client.internal.reads.UnorderedReads;
 import io.concordat.client.internal.routing.EpochFollower;
 import io.concordat.client.internal.routing.RollCall;
 import io.concordat.client.internal.routing.Router;
@@ -44,7 +40,6 @@ import io.concordat.error.internal.Advice;
 import io.concordat.error.internal.UnexpectedKey;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.runtime.HostRuntime;
-import io.concordat.runtime.internal.CallFuture;
 import io.concordat.runtime.internal.WakeUp;
 import io.concordat.transport.wire.ClientWire.StatusReply;
 import java.time.Duration;
@@ -69,14 +64,12 @@ import org.jspecify.annotations.Nullable;
 public final class ClientCore implements AutoCloseable {
     private static final int NONCE_BYTES = 16;
 
-    /** More than a frame adds to its query. */
-    private static final int QUERY_OVERHEAD = 64;
-
     public final ClientContext context;
     public final NodeConnections connections;
     public final Router router;
     public final LimitsRefresh refresh;
     public final SessionTable sessions;
+    public final Queries queries;
     public final CloseHooks services = new CloseHooks();
 
     /** The index before the first batch of the group. */
@@ -84,9 +77,6 @@ public final class ClientCore implements AutoCloseable {
 
     private final SortedMap<Integer, Rejection> rejections = new TreeMap<>();
     private final IdempotentRequests calls;
-    private final UnorderedReads reads;
-    private final ReplicaReads replicas;
-    private final OwnFollowerReads ownFollower;
     private final @Nullable KnownEpochs known;
     private final @Nullable EpochFollower follower;
     private final Runnable stopListening;
@@ -133,9 +123,7 @@ public final class ClientCore implements AutoCloseable {
         this.refresh = new LimitsRefresh(context, follower);
         this.sessions = new SessionTable(context, router, refresh);
         this.calls = new IdempotentRequests(context, router, connections);
-        this.reads = new UnorderedReads(context, router, connections, calls);
-        this.replicas = new ReplicaReads(context, connections, calls, this::answersAlone);
-        this.ownFollower = new OwnFollowerReads(context, calls);
+        this.queries = new Queries(this, calls);
         this.stopListening =
                 known == null ? () -> {} : known.listen(longer -> context.loop.execute(this::enterNewestEpoch));
         this.floor = floorOf(first.group());
@@ -238,39 +226,6 @@ public final class ClientCore implements AutoCloseable {
                         .isPresent();
     }
 
-    /** A {@code node} that is no learner, or cannot answer, leads to a linearizable read, which is never too old. */
-    public CompletableFuture<Outcome> queryStale(Bytes query, long position, int node, Duration timeout) {
-        long by = context.deadline(timeout);
-        return isLearner(node)
-                ? queryAtReplica(
-                        query,
-                        node,
-                        by,
-                        id -> Messages.stale(context.setup.group(), id, query, context.timeoutMillis(by), position))
-                : unobserved(query, node, timeout);
-    }
-
-    private CompletableFuture<Outcome> queryAtReplica(
-            Bytes query, int node, long by, IdempotentRequests.FrameFactory question) {
-        CompletableFuture<Answer> answer = new CallFuture<>();
-        CompletableFuture<Outcome> outcome = outcome(answer);
-        Runnable atVoters = () -> reads.ask(query, read(query, by), answer);
-        calls.handover.submit(() -> replicas.ask(node, question, by, answer, atVoters));
-        return outcome;
-    }
-
-    /** Whether a reader that names {@code node} takes its answer: that of a learner, or of any Raft member. */
-    private boolean answersAlone(int node) {
-        ClientSetup setup = context.setup;
-        return isLearner(node)
-                || (!setup.replies().everyMember() && setup.nodes().contains(node));
-    }
-
-    private IdempotentRequests.Request read(Bytes query, long by) {
-        return new IdempotentRequests.Request(
-                0, by, id -> router.routing().query(id, query, context.timeoutMillis(by)), false);
-    }
-
     /**
      * Reads linearizably, at the leader or under PBFT at all voters. The query is repeated until it is answered,
      * because it changes nothing.
@@ -285,76 +240,11 @@ public final class ClientCore implements AutoCloseable {
      * 0, a voter of PBFT or a removed node, this is {@link #query(Bytes, Duration)}.
      */
     public CompletableFuture<Outcome> query(Bytes query, int node, Duration timeout) {
-        ObservedCalls observed = context.observed;
-        return observed == null
-                ? unobserved(query, node, timeout)
-                : observed.query(() -> unobserved(query, node, timeout));
-    }
-
-    private CompletableFuture<Outcome> unobserved(Bytes query, int node, Duration timeout) {
-        if (node != 0 && !context.setup.replies().everyMember()) {
-            mustKnow(node);
-        }
-        long by = context.deadline(timeout);
-        if (known == null || fitsLimits(query)) {
-            return queryBy(query, node, by);
-        }
-        CompletableFuture<Void> refreshed = new CompletableFuture<>();
-        refresh.before(true, () -> context.deliver(() -> refreshed.complete(null)));
-        return refreshed.thenCompose(done -> queryBy(query, node, by));
-    }
-
-    private boolean fitsLimits(Bytes query) {
-        int longest = context.setup.replies().everyMember()
-                ? context.setup.limits().bundleBytes()
-                : context.setup.limits().clientFrameBytes() - QUERY_OVERHEAD;
-        return query.length() <= longest;
-    }
-
-    private IdempotentRequests.FrameFactory anywhere(Bytes query, long by) {
-        return id -> Messages.query(context.setup.group(), id, query, context.timeoutMillis(by), true);
-    }
-
-    /** See {@link OwnFollowerReads}. */
-    public CompletableFuture<Outcome> queryAtOwnFollower(Bytes query, int node, Duration timeout) {
-        if (!fitsLimits(query)) {
-            return unobserved(query, 0, timeout);
-        }
-        long by = context.deadline(timeout);
-        CompletableFuture<Answer> answer = new CallFuture<>();
-        CompletableFuture<Outcome> outcome = outcome(answer);
-        calls.handover.submit(() -> {
-            if (answersAlone(node)) {
-                // Half of the caller's time is left for the leader.
-                long half = by - (by - context.now()) / 2;
-                ownFollower.ask(
-                        new IdempotentRequests.Request(node, half, anywhere(query, by), true), read(query, by), answer);
-            } else {
-                reads.ask(query, read(query, by), answer);
-            }
-        });
-        return outcome;
-    }
-
-    private CompletableFuture<Outcome> queryBy(Bytes query, int node, long by) {
-        if (context.setup.replies().everyMember()
-                && query.length() > context.setup.limits().bundleBytes()) {
-            return CompletableFuture.completedFuture(new Outcome.Refused(
-                    ErrorCode.MALFORMED.name(),
-                    "a query of " + query.length() + " bytes is too long; limits.bundle-bytes is "
-                            + context.setup.limits().bundleBytes()));
-        }
-        if (answersAlone(node)) {
-            return queryAtReplica(query, node, by, anywhere(query, by));
-        }
-        CompletableFuture<Answer> answer = new CallFuture<>();
-        CompletableFuture<Outcome> outcome = outcome(answer);
-        calls.handover.submit(() -> reads.ask(query, read(query, by), answer));
-        return outcome;
+        return queries.query(query, node, timeout);
     }
 
     /** A member may be removed at any time, so only a number that never was one is a mistake of the caller. */
-    private void mustKnow(int node) {
+    void mustKnow(int node) {
         if (!allMembers().contains(node)
                 && !anyEpochSince(0, roster -> roster.member(node).isPresent())) {
             throw new IllegalArgumentException("node " + node + " is not among the members " + allMembers());
@@ -369,13 +259,6 @@ public final class ClientCore implements AutoCloseable {
         return LongStream.rangeClosed(first, history.epoch())
                 .mapToObj(history::roster)
                 .anyMatch(test);
-    }
-
-    private static CompletableFuture<Outcome> outcome(CompletableFuture<Answer> answer) {
-        CompletableFuture<Outcome> outcome = new CallFuture<>(answer);
-        CompletableFuture<?> unused =
-                answer.handle((given, failure) -> outcome.complete(Messages.outcome(given, failure)));
-        return outcome;
     }
 
     /** As {@link #status(int, long, Duration, Duration)}, with {@code wait} equal to {@code timeout}. */
@@ -475,9 +358,7 @@ public final class ClientCore implements AutoCloseable {
 
     private void endAll(ErrorCode code, String why) {
         sessions.all().forEach(session -> session.end(new Outcome.Refused(code.name(), why)));
-        replicas.passAllOn();
-        ownFollower.passAllOn();
-        reads.orderAll();
+        queries.passAllOn();
         calls.close(code, why);
     }
 
@@ -640,7 +521,7 @@ public final class ClientCore implements AutoCloseable {
             long longestPause = error == ErrorCode.BUSY ? timeouts.busyBackoff() : timeouts.longestBackoff();
             router.routing().lost(connection.node(), longestPause);
             calls.lost(connection.node(), connection, error, message);
-            reads.lost(connection.node());
+            queries.lost(connection.node());
             if (connection.wasOpened()) {
                 sessions.all().forEach(session -> session.connectionLost(connection));
             }
@@ -719,9 +600,7 @@ public final class ClientCore implements AutoCloseable {
         context.errors.use(context.setup);
         rejections.clear();
         calls.epochBegan();
-        replicas.epochBegan();
-        ownFollower.passAllOn();
-        reads.orderAll();
+        queries.epochBegan();
         sessions.all().forEach(SessionCore::epochBegan);
         for (NodeConnection connection : connections.all()) {
             if (history.roster().member(connection.node()).isEmpty()) {
@@ -762,7 +641,7 @@ public final class ClientCore implements AutoCloseable {
             accepted(connection, answer);
         } else if (!routing.isUnordered(answer)) {
             routing.received(connection, answer, this::isAwaited, this::accepted);
-        } else if (reads.answered(connection.node(), (Answer.QueryAnswer) answer)) {
+        } else if (queries.answered(connection.node(), (Answer.QueryAnswer) answer)) {
             router.rollCall.answered();
             served();
         }

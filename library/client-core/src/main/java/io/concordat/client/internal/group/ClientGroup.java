@@ -207,7 +207,7 @@ public final class ClientGroup implements Group {
     public CompletableFuture<Outcome> query(Bytes query) {
         if (readsAt == 0 && member != null && member.isUpToDateFollower()) {
             int own = member.node();
-            Supplier<CompletableFuture<Outcome>> call = () -> client.queryAtOwnFollower(query, own, timeout);
+            Supplier<CompletableFuture<Outcome>> call = () -> client.queries.queryAtOwnFollower(query, own, timeout);
             ObservedCalls observed = client.context.observed;
             return mapped(query, observed == null ? call.get() : observed.query(call));
         }
@@ -231,7 +231,7 @@ public final class ClientGroup implements Group {
 
     private CompletableFuture<Outcome> stale(Bytes query, long position) {
         return member == null
-                ? client.queryStale(query, position, readsAt, timeout)
+                ? client.queries.queryStale(query, position, readsAt, timeout)
                 : member.queryStale(query, position, Durations.nanos(timeout));
     }
 
