@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.concordat</groupId>
     <artifactId>concordat</artifactId>
-    <version>0.15.0</version>
+    <version>0.16.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>concordat-release</artifactId>

@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.concordat</groupId>
   <artifactId>concordat-bom</artifactId>
-  <version>0.15.0</version>
+  <version>0.16.0</version>
   <packaging>pom</packaging>
   <name>Concordat BOM</name>
   <description>Versions of all artifacts of Concordat.</description>

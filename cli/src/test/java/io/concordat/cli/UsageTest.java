@@ -163,10 +163,10 @@ class UsageTest {
         assertThat(first).matches("concordat \\d+\\.\\d+\\.\\d+(-SNAPSHOT)?");
         String version = first.substring("concordat ".length());
         assertThat(Path.of("pom.xml")).content(UTF_8).contains("<version>" + version + "</version>");
-        assertThat(out).contains("engine revisions: 2 to 10", "counter=[");
+        assertThat(out).contains("engine revisions: 2 to 11", "counter=[");
         assertThat(Ran.json("--version").exits(0).object())
                 .containsEntry("version", version)
-                .containsEntry("newestRevision", 10L);
+                .containsEntry("newestRevision", 11L);
     }
 
     @Test

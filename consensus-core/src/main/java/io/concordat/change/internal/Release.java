@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 /** The number of this build, which nodes report in their status. */
 public final class Release {
     /** The version of the Maven artifacts; a test compares the two. */
-    public static final String NUMBER = "0.15.0";
+    public static final String NUMBER = "0.16.0";
 
     public static final String PAGE = "docs/operate/older-releases.md";
 

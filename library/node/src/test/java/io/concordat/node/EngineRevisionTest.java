@@ -37,13 +37,13 @@ class EngineRevisionTest {
     void aNewClusterBeginsWithTheNewestRevision() {
         try (TestCluster cluster =
                 TestCluster.raft(1).host("teller", Teller::new).start()) {
-            assertThat(cluster.configuration().revision()).isEqualTo(10);
+            assertThat(cluster.configuration().revision()).isEqualTo(11);
             assertThat(cluster.group("teller")
                             .submit(Bytes.EMPTY)
                             .join()
                             .orThrow()
                             .toUtf8())
-                    .isEqualTo("revision 10");
+                    .isEqualTo("revision 11");
         }
     }
 
@@ -51,7 +51,7 @@ class EngineRevisionTest {
     void aNewGroupOfOneBeginsWithTheNewestRevisionAndKeepsIt(@TempDir Path home) throws StartRefused {
         for (int start = 0; start < 2; start++) {
             try (Node node = alone(home).start()) {
-                assertThat(node.configuration().revision()).isEqualTo(10);
+                assertThat(node.configuration().revision()).isEqualTo(11);
                 assertThat(node.configuration().epoch()).isZero();
             }
         }
@@ -61,7 +61,7 @@ class EngineRevisionTest {
     void aGroupOfOneOfALaterReleaseIsRefusedAsSuch(@TempDir Path home) throws StartRefused, IOException {
         alone(home).start().close();
         Path file = home.resolve("member.key");
-        Files.writeString(file, Files.readString(file).replace("concordat-member 10", "concordat-member 99"));
+        Files.writeString(file, Files.readString(file).replace("concordat-member 11", "concordat-member 99"));
 
         assertThatThrownBy(alone(home)::start).hasMessageContaining("later release, with engine revision 99");
     }

@@ -10,7 +10,7 @@ public final class Revisions {
     public static final int OLDEST = 2;
 
     /** New clusters begin with it, and {@code upgrade} leads to it. */
-    public static final int NEWEST = 10;
+    public static final int NEWEST = 11;
 
     // The first revision with each rule. A released number never changes. Where a whole set of rules belongs to one
     // revision, its class in a legacy package is named after that revision instead.
