@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class ReleasedProgramsTest {
-    private static final Path FROZEN = ROOT.resolve("checks/release/programs-0.14");
+    private static final Path FROZEN = ROOT.resolve("checks/release/programs-0.15");
 
     /** The classes of each example that need no arguments. */
     private static final Map<String, List<String>> RUNNABLE = Map.of(

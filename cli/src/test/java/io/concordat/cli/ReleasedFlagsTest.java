@@ -12,12 +12,9 @@ import picocli.CommandLine;
 class ReleasedFlagsTest {
     private static final CommandLine PROGRAM = Main.whole();
 
-    /** The changelog names the two that were withdrawn. */
     @Test
     void everyCommandAndFlagOfTheLastReleaseStillExists() throws IOException {
-        assertThat(Files.readAllLines(Path.of("src/test/resources/flags-0.14.txt")))
-                .filteredOn(line -> !line.startsWith("config export "))
-                .map(line -> line.replace(" --liars", ""))
+        assertThat(Files.readAllLines(Path.of("src/test/resources/flags-0.15.txt")))
                 .isNotEmpty()
                 .allSatisfy(ReleasedFlagsTest::exists);
     }

@@ -157,7 +157,8 @@ class HeldBackUpgradeTest {
         ledger.query(Bytes.utf8("5")).get().orThrow();
 
         assertThat(run("upgrade").exits(8).error().toString())
-                .contains("engine revision 10 is not active", "of 'ledger'", "text as its bound", "--force");
+                .contains("engine revision " + Revisions.NEWEST + " is not active")
+                .contains("of 'ledger'", "text as its bound", "--force");
         assertThat(run("upgrade --no-strict").exits(0).object()).containsEntry("revision", 9L);
         run("upgrade").exits(8);
         assertThat(run("upgrade --force").exits(0).object())
@@ -167,7 +168,7 @@ class HeldBackUpgradeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', 10", "5, 9"})
+    @CsvSource({"'', " + Revisions.NEWEST, "5, 9"})
     void aGroupOfOneStaysOnRevisionNineIfItsLogShowsThatMistake(String command, int revision) throws Exception {
         Supplier<NodeBuilder> alone = () -> Concordat.node(home)
                 .raft("a=127.0.0.1:7400")

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A frozen copy of the last release's example, without its web controller. */
 @Tag("slow")
 class ReleasedExampleTest {
-    private static final String FROZEN = "../../checks/release/programs-0.14/spring-boot/";
+    private static final String FROZEN = "../../checks/release/programs-0.15/spring-boot/";
 
     @Test
     void itStillCompiles(@TempDir Path classes) {

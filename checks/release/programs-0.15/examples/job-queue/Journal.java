@@ -29,6 +29,9 @@ public record Journal(Path file) implements TypedChanges.Listener<Request, Objec
     }
 
     @Override
+    public void changedWithoutCommand(long index) {} // By default, a timer that publishes nothing is a gap.
+
+    @Override
     public void gap(long index) {
         append(index, " changes up to here may be missing");
     }
@@ -43,7 +46,7 @@ public record Journal(Path file) implements TypedChanges.Listener<Request, Objec
             Files.writeString(file, index + text.replaceAll("\\R", " ") + "\n", CREATE, APPEND);
         } catch (IOException e) {
             e.printStackTrace();
-            System.exit(1); // After an exception, the listener would continue without this batch.
+            System.exit(1); // An exception would be a gap, but a restart repeats this batch.
         }
     }
 }

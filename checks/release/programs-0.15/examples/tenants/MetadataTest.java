@@ -29,7 +29,7 @@ class MetadataTest {
         try (TestCluster cluster = start()) {
             for (int member : cluster.members()) {
                 Node node = cluster.node(member);
-                node.whileLeadingEach(Metadata.TYPE, tenant -> new UsageReport(node, tenant, lines::add));
+                node.whileLeadingEachResumable(Metadata.TYPE, tenant -> new UsageReport(node, tenant, lines::add));
             }
             long first = lines.take().fence();
             cluster.group("acme", Metadata.CODEC)

@@ -14,8 +14,7 @@ public final class SharedLedger {
                 Founding.prepare(Path.of("banks/c"), "c=127.0.0.1:7520"),
                 Founding.prepare(Path.of("banks/d"), "d=127.0.0.1:7530"));
         String admin = Founding.prepareAdministrator(Path.of("banks/admin"));
-        var founding = new Founding("pbft", lines, admin,
-                Map.of("groups", "ledger", "pbft.rotation-interval", "5s", "log.unexecuted-commands", "1000"));
+        var founding = new Founding("pbft", lines, admin, Map.of("groups", "ledger"));
         founding.found(Path.of("banks/admin"));
 
         List<Node> nodes = new ArrayList<>();

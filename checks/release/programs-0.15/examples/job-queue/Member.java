@@ -10,6 +10,7 @@ public final class Member {
                 .host("jobs", JobQueue::new)
                 .host("jobs", () -> new JobQueueV2("2"))
                 .host("jobs", () -> new JobQueueV2("2.1"))
+                .onFailure(reason -> System.exit(1)) // so that a supervisor restarts it
                 .start()) {
             Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // for SIGTERM
             System.out.println("member " + node.id() + " has started");

@@ -2,12 +2,12 @@ package example;
 
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
-import io.concordat.api.DateTimers;
 import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
 import io.concordat.api.PartyOutboxes;
 import io.concordat.api.Query;
 import io.concordat.api.StateMap;
+import io.concordat.api.Timers;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordMachine;
 import java.time.Instant;
@@ -48,7 +48,7 @@ public final class Tender extends RecordMachine<Tender.Request> {
     public record Lot(Instant closesAt, Optional<Best> best, boolean awarded) {}
 
     private StateMap<Lot> lots;
-    private DateTimers closings;
+    private Timers<String> closings;
     private PartyOutboxes<String> notices;
 
     public Tender() {
@@ -64,7 +64,7 @@ public final class Tender extends RecordMachine<Tender.Request> {
     @Override
     protected void open(KeyedState state, Handlers on) {
         lots = new StateMap<>(state, "lots", RecordCodec.of(Lot.class));
-        closings = new DateTimers(state, "closings");
+        closings = on.timers("closings", Codec.UTF8, this::award);
         notices = new PartyOutboxes<>(state, "notices", Codec.UTF8, Tender::companyOf);
         on.command(Open.class, this::announce);
         on.command(Bid.class, this::bid);
@@ -77,7 +77,7 @@ public final class Tender extends RecordMachine<Tender.Request> {
             return new Declined("only a company can open a lot, and only a new one");
         }
         lots.put(open.lot(), new Lot(open.closesAt(), Optional.empty(), false));
-        closings.set(open.lot(), open.closesAt());
+        closings.at(open.lot(), open.closesAt(), context);
         return new Accepted(context.date());
     }
 
@@ -97,18 +97,10 @@ public final class Tender extends RecordMachine<Tender.Request> {
         return new Accepted(context.date());
     }
 
-    @Override
-    public long nextDeadline() {
-        return closings.nextDeadline();
-    }
-
-    @Override
-    public void expire(Expiry due) {
-        closings.expire(due, name -> {
-            Lot lot = Objects.requireNonNull(lots.get(name));
-            lots.put(name, new Lot(lot.closesAt(), lot.best(), true));
-            String notice = name + " goes to " + lot.best().map(Best::company).orElse("nobody");
-            COMPANIES.forEach(company -> notices.add(company, notice, due));
-        });
+    private void award(String name, Expiry due) {
+        Lot lot = Objects.requireNonNull(lots.get(name));
+        lots.put(name, new Lot(lot.closesAt(), lot.best(), true));
+        String notice = name + " goes to " + lot.best().map(Best::company).orElse("nobody");
+        COMPANIES.forEach(company -> notices.add(company, notice, due));
     }
 }

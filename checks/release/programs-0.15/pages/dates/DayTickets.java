@@ -1,10 +1,9 @@
 import io.concordat.api.Codec;
 import io.concordat.api.Command;
-import io.concordat.api.DateTimers;
-import io.concordat.api.Expiry;
 import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMap;
+import io.concordat.api.Timers;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordMachine;
 import java.time.Instant;
@@ -21,22 +20,19 @@ public class DayTickets extends RecordMachine<DayTickets.Request> {
 
     public record Ticket(Instant createdAt, Instant expiresAt) {}
 
-    private StateMap<Ticket> tickets;
-    private DateTimers expiries;
-
     public DayTickets() {
         super(CODEC);
     }
 
     @Override
     protected void open(KeyedState state, Handlers on) {
-        tickets = new StateMap<>(state, "tickets", RecordCodec.of(Ticket.class));
-        expiries = new DateTimers(state, "tickets");
+        StateMap<Ticket> tickets = new StateMap<>(state, "tickets", RecordCodec.of(Ticket.class));
+        Timers<String> expiries = on.timers("tickets", Codec.UTF8, (guest, context) -> tickets.remove(guest));
         on.command(Buy.class, (buy, context) -> {
             var tomorrow = context.date().atZone(ZoneOffset.UTC).toLocalDate().plusDays(1);
             var ticket = new Ticket(context.date(), tomorrow.atStartOfDay(ZoneOffset.UTC).toInstant());
             tickets.put(buy.guest(), ticket);
-            expiries.set(buy.guest(), ticket.expiresAt());
+            expiries.at(buy.guest(), ticket.expiresAt(), context);
             return ticket;
         });
         on.command(Enter.class, (enter, context) -> {
@@ -45,15 +41,5 @@ public class DayTickets extends RecordMachine<DayTickets.Request> {
             return ticket != null && context.date().isBefore(ticket.expiresAt());
         });
         on.query(Show.class, (show, context) -> Optional.ofNullable(tickets.get(show.guest())));
-    }
-
-    @Override
-    public long nextDeadline() {
-        return expiries.nextDeadline();
-    }
-
-    @Override
-    public void expire(Expiry due) {
-        expiries.expire(due, guest -> tickets.remove(guest));
     }
 }

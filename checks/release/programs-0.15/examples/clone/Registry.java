@@ -12,7 +12,7 @@ import io.concordat.api.Query;
 import io.concordat.api.SortedStateMap;
 import io.concordat.api.StateMap;
 import io.concordat.api.StateRequests;
-import io.concordat.api.StateTimers;
+import io.concordat.api.Timers;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordMachine;
 import io.concordat.records.Since;
@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -95,7 +94,7 @@ public class Registry extends RecordMachine<Registry.Request> {
     protected SortedStateMap<Long, Certificate> certificates;
     private StateMap<Long> issuedBy;
     private StateMap<Long> numbers;
-    private StateTimers offers;
+    private Timers<Long> offers;
     private StateRequests<Request, Reply> ids;
     private PartyOutboxes<Notice> outboxes;
 
@@ -112,7 +111,7 @@ public class Registry extends RecordMachine<Registry.Request> {
                 RecordCodec.of(Certificate.class).asOf(version()));
         issuedBy = new StateMap<>(state, "issued", RecordCodec.of(Long.class));
         numbers = new StateMap<>(state, "numbers", RecordCodec.of(Long.class));
-        offers = new StateTimers(state, "offers");
+        offers = on.timers("offers", KeyCodec.LONG, this::offerExpired);
         ids = new StateRequests<>(state, "ids", this, Duration.ofDays(7)).forCommand(Issue.class);
         outboxes = new PartyOutboxes<>(
                 state, "notices", RecordCodec.of(Notice.class).asOf(version()), Registry::companyOf);
@@ -175,7 +174,7 @@ public class Registry extends RecordMachine<Registry.Request> {
         if (outboxes.waiting(by) >= MOST_NOTICES || outboxes.waiting(offer.to()) >= MOST_NOTICES) {
             return new Declined("one of you has too many unread notices");
         }
-        offers.set(Long.toString(offer.number()), context.clusterNanos() + TimeUnit.SECONDS.toNanos(offer.seconds()));
+        offers.after(offer.number(), Duration.ofSeconds(offer.seconds()), context);
         tell(new Notice("offered", offer.number(), by, offer.to()), context);
         return store(certificate.with(by, Optional.of(offer.to()), false));
     }
@@ -195,7 +194,7 @@ public class Registry extends RecordMachine<Registry.Request> {
     }
 
     protected final Reply endOffer(Certificate offered, String what, String newOwner, Expiry context) {
-        offers.cancel(Long.toString(offered.number()));
+        offers.cancel(offered.number());
         tell(
                 new Notice(
                         what,
@@ -225,17 +224,9 @@ public class Registry extends RecordMachine<Registry.Request> {
         return text != null && !text.isEmpty() && text.length() <= LONGEST_NAME;
     }
 
-    @Override
-    public long nextDeadline() {
-        return offers.nextDeadline();
-    }
-
-    @Override
-    public void expire(Expiry due) {
-        offers.expire(due, number -> {
-            Certificate offered = Objects.requireNonNull(certificates.get(Long.parseLong(number)));
-            endOffer(offered, "expired", offered.owner(), due);
-        });
+    private void offerExpired(long number, Expiry due) {
+        Certificate offered = Objects.requireNonNull(certificates.get(number));
+        endOffer(offered, "expired", offered.owner(), due);
     }
 
     /** Receipts may exist for certificates that the backup lacks, so their numbers must not be used again. */
