@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows: nodes of release 0.14 are upgraded one by one, and no command fails; needs the git history or `RELEASE_HOME`
+# Shows: nodes of release 0.15 are upgraded one by one, and no command fails; needs the git history or `RELEASE_HOME`
 # Scale: 1
 #
 # The nodes of a release are replaced by this build one by one, and `upgrade` follows. A bench of the release and one of
@@ -9,11 +9,11 @@
 . "$(dirname "$0")/../lib/lib.sh"
 . "$ROOT/checks/acceptance/lib/changes.sh"
 WARMUP=$(scaled 10 2)
-RELEASE=0.14
+RELEASE=0.15
 if [ -z "${RELEASE_HOME:-}" ]; then
   needs git mvn
   RELEASE_HOME="$WORK/release"
-  mkdir "$RELEASE_HOME" && git -C "$ROOT" archive ef215284 | tar xf - -C "$RELEASE_HOME" || exit 2
+  mkdir "$RELEASE_HOME" && git -C "$ROOT" archive 667c76e51 | tar xf - -C "$RELEASE_HOME" || exit 2
 fi
 old() { env -u CONCORDAT_CLASSPATH "$RELEASE_HOME/bin/concordat" "$@"; }
 old --version >&2 || exit 1
@@ -34,7 +34,7 @@ is_refused() {
   [ $? = 8 ]
 }
 all_whole() { jq -se 'length > 0 and all(.acknowledged == .readBack and .failed == 0 and .unknown == 0)' "$1"; }
-# runs NODE RELEASE: 0.14 also stands for 0.14.0
+# runs NODE RELEASE: 0.15 also stands for 0.15.0
 runs() {
   c member ls | jq -se --argjson node "$1" --arg release "$2." 'any(.node == $node and (.release + "." | startswith($release)))' > /dev/null
 }
@@ -75,7 +75,11 @@ for protocol in ${PROTOCOLS:-raft pbft}; do
     [ "$node" = 1 ] && while_mixed
     restart "$node" "$THIS" "$CONCORDAT"
   done
-  expect "$protocol: upgrade" c upgrade
+  if [ "$protocol" = raft ]; then
+    expect "$protocol: upgrade" c upgrade
+  else
+    expect "$protocol: the release's program upgrades too" old upgrade --cluster "$DIR" --timeout 60s
+  fi
   expect "$protocol: all nodes run engine revision $NEWEST" soon all_in_newest_revision
 
   end_load "$protocol" 1

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Shows: three processes hand the stores of release 0.14 over to their nodes under load, survive the loss of all other files, and one is recovered with a heap of 64 MiB; needs the git history or `RELEASE_HOME`
+# Shows: three processes hand the stores of release 0.15 over to their nodes under load, survive the loss of all other files, and one is recovered with a heap of 64 MiB; needs the git history or `RELEASE_HOME`
 # Scale: 1
 #
 # 400,000 entries of 500 bytes, times SCALE. The steps are those of docs/use/durable-state.md. RELEASE_HOME names a
-# checkout of release 0.14.
+# checkout of release 0.15.
 #   [RELEASE_HOME=DIR] checks/acceptance/run stores-change-over
 . "$(dirname "$0")/../lib/lib.sh"
 . "$ROOT/checks/acceptance/lib/programs.sh"
@@ -12,7 +12,7 @@ program_classpath
 if [ -z "${RELEASE_HOME:-}" ]; then
   needs git mvn
   RELEASE_HOME="$WORK/release"
-  mkdir "$RELEASE_HOME" && git -C "$ROOT" archive ef215284 | tar xf - -C "$RELEASE_HOME" || exit 2
+  mkdir "$RELEASE_HOME" && git -C "$ROOT" archive 667c76e51 | tar xf - -C "$RELEASE_HOME" || exit 2
 fi
 ENTRIES=$(scaled 400000 40000)
 STEPS=$(sed -n '/^ *mkdir -p/,/^ *sync/p' "$ROOT/docs/use/durable-state.md")
@@ -40,7 +40,7 @@ for node in 2 3; do member old $node load:old$node; done
 reaches 1 grep old1 "${OUTPUTS[1]}" || exit 1
 # After two snapshots, the log can no longer rebuild a store.
 for _ in 1 2; do "$CONCORDAT" snapshot save --all --cluster "$C" --timeout 2m > /dev/null || exit 1; done
-say "release 0.14 has written $ENTRIES entries after $SECONDS s"
+say "release 0.15 has written $ENTRIES entries after $SECONDS s"
 
 compile_driver changes.SeriesOwner
 for node in 1 2 3; do

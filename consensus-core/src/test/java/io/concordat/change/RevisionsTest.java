@@ -43,7 +43,6 @@ class RevisionsTest {
                 .containsOnly(8);
         assertThat(List.of(Revisions.TOLERATED_TEXT_BOUNDS, Revisions.HELPER_VIEWS))
                 .containsOnly(9);
-        assertThat(List.of(Revisions.CLUSTER_CLOCK, Revisions.REFUSED_MISUSE, Revisions.COPIES_BESIDE_LEARNERS))
-                .containsOnly(10);
+        assertThat(List.of(Revisions.CLUSTER_CLOCK, Revisions.REFUSED_MISUSE)).containsOnly(10);
     }
 }

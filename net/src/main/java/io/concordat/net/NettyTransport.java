@@ -33,7 +33,6 @@ import io.concordat.net.internal.tls.Renewals;
 import io.concordat.net.internal.trust.CurrentEpoch;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello.RejectReason;
-import io.concordat.net.internal.trust.OlderReleases;
 import io.concordat.net.internal.trust.Security;
 import io.concordat.net.internal.trust.SettingValues;
 import io.concordat.net.internal.trust.WireCounters;
@@ -67,7 +66,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -154,8 +152,7 @@ public final class NettyTransport implements Transport {
         this.certificateWatch = new CertificateWatch(config.security().certificates());
         CurrentEpoch current =
                 new CurrentEpoch(config.self(), config.peers().keySet(), config.security(), config.limits());
-        endpoint = new Endpoint(
-                config.self(), config.cluster(), config.agreed(), current, counters, values, new OlderReleases());
+        endpoint = new Endpoint(config.self(), config.cluster(), config.agreed(), current, counters, values);
         budget = new PortBudget(endpoint::limits);
         loops = new IoLoops("io-node-" + config.self(), config.ioThreads(), sockets, lookup);
         peerHandshakes = loops.worker("peer-handshake-node-" + config.self());
@@ -193,11 +190,6 @@ public final class NettyTransport implements Transport {
     /** Receives certificates of later epochs that a handshake has brought, on a thread of the transport. */
     public void onEpochs(Consumer<EpochUpdate> listener) {
         inbox.listen(listener);
-    }
-
-    /** {@code releaseOf} asks a member whose hello names no release for its status. It must not block. */
-    public void askReleasesBy(IntFunction<CompletableFuture<String>> releaseOf) {
-        endpoint.older().askBy(releaseOf);
     }
 
     private void review() {

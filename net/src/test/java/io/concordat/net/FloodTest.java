@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Release;
 import io.concordat.config.Limits;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
 import io.concordat.net.internal.trust.Hello;
@@ -262,9 +263,8 @@ class FloodTest {
                 new TreeMap<>(),
                 cluster.client.publicKey(),
                 0,
-                Hello.ABILITIES,
                 Bytes.EMPTY,
-                "");
+                Release.NUMBER);
     }
 
     private static byte[] wire(Frame frame) {

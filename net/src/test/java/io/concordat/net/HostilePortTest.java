@@ -3,6 +3,7 @@ package io.concordat.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Release;
 import io.concordat.config.Limits;
 import io.concordat.net.internal.frame.FrameCodec.FrameEncoder;
 import io.concordat.net.internal.trust.Hello;
@@ -71,9 +72,8 @@ class HostilePortTest {
                     TestCluster.AGREED,
                     cluster.admin.publicKey(),
                     0,
-                    Hello.ABILITIES,
                     Bytes.EMPTY,
-                    "");
+                    Release.NUMBER);
             try (Socket socket = open(transport.clientAddress())) {
                 socket.getOutputStream().write(wire(hello.toFrame()));
                 byte[] answer = socket.getInputStream().readAllBytes();
@@ -299,9 +299,8 @@ class HostilePortTest {
                 new TreeMap<>(),
                 cluster.client.publicKey(),
                 0,
-                Hello.ABILITIES,
                 Bytes.EMPTY,
-                "");
+                Release.NUMBER);
     }
 
     private static int answerTo(InetSocketAddress port, byte[] opening) throws Exception {

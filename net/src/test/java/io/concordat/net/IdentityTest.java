@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Release;
 import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.ConnectionRole;
@@ -222,9 +223,8 @@ class IdentityTest {
                 TestCluster.AGREED,
                 key.publicKey(),
                 0,
-                Hello.ABILITIES,
                 Bytes.EMPTY,
-                "");
+                Release.NUMBER);
     }
 
     private static Hello with(
@@ -242,8 +242,7 @@ class IdentityTest {
                 agreed,
                 hello.key(),
                 0,
-                Hello.ABILITIES,
                 Bytes.EMPTY,
-                "");
+                Release.NUMBER);
     }
 }

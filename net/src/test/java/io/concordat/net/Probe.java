@@ -8,7 +8,6 @@ import io.concordat.net.internal.trust.CurrentEpoch;
 import io.concordat.net.internal.trust.Endpoint;
 import io.concordat.net.internal.trust.Hello;
 import io.concordat.net.internal.trust.Hello.RejectReason;
-import io.concordat.net.internal.trust.OlderReleases;
 import io.concordat.net.internal.trust.Security;
 import io.concordat.net.internal.trust.SettingValues;
 import io.concordat.net.internal.trust.WireCounters;
@@ -37,8 +36,7 @@ public final class Probe implements AutoCloseable {
                 agreed,
                 new CurrentEpoch(1, Set.of(), security, Limits.DEFAULTS),
                 new WireCounters(),
-                SettingValues.AS_TEXT,
-                new OlderReleases());
+                SettingValues.AS_TEXT);
     }
 
     public String dial(InetSocketAddress target, Bytes pinned, Hello hello) throws Exception {

@@ -3,7 +3,6 @@ package io.concordat.cli.cluster;
 import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.PurgeReport;
 import io.concordat.change.internal.PurgeState;
-import io.concordat.change.internal.Release;
 import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.PlainText;
 import io.concordat.client.internal.core.ClientCore;
@@ -159,10 +158,6 @@ final class GroupPurge {
                         }
                         if (answer.status() == null) {
                             throw CommandFailed.of(ErrorCode.NO_QUORUM.name(), answer.error());
-                        }
-                        String release = answer.status().getRelease();
-                        if (Release.isTooOld(release)) {
-                            throw CommandFailed.of(ErrorCode.WRONG_VERSION.name(), "it " + Release.refusal(release));
                         }
                         task.accept(new PurgeSteps(client, node, answer.status(), wait.timeout));
                     } catch (CommandFailed e) {

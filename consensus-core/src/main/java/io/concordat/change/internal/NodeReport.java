@@ -16,8 +16,7 @@ import java.util.TreeMap;
  * @param configuration in which its group 0 runs; in epoch 0, what its own files say
  * @param clusterNanos the time of the last batch that group 0 has executed here
  * @param groups by their numbers
- * @param objections against later revisions than the active one. Clients of release 0.14 do not read them, so those are
- *     told of no revision that is objected to
+ * @param objections against later revisions than the active one
  * @param copyFloor the floor that group 0 has got when its only voter started from a copy; 0 if it never has
  */
 public record NodeReport(
@@ -49,9 +48,7 @@ public record NodeReport(
     public Bytes encode() {
         ByteWriter out =
                 new ByteWriter(4_096).u32(node).sized(configuration.encode()).u64(clusterNanos);
-        int unopposed =
-                objections.stream().mapToInt(each -> each.revision() - 1).reduce(abilities.revision(), Math::min);
-        abilities.withRevision(unopposed).encode(out).list(groups.entrySet(), (each, to) -> {
+        abilities.encode(out).list(groups.entrySet(), (each, to) -> {
             Progress group = each.getValue();
             to.u32(each.getKey()).u64(group.epoch()).flag(group.settled()).u64(group.appliedIndex());
             to.sized(Bytes.utf8(group.waiting()));
@@ -70,9 +67,7 @@ public record NodeReport(
         Abilities abilities = Abilities.decode(in);
         SortedMap<Integer, Progress> groups = groups(in);
         MemoryReport memory = MemoryReport.decode(in);
-        if (in.remaining() == 0) {
-            return new NodeReport(node, configuration, clusterNanos, abilities, groups, memory, List.of(), 0);
-        }
+        // The revision stands twice, because release 0.15 lowers the first one if it has objections.
         return new NodeReport(
                 node,
                 configuration,

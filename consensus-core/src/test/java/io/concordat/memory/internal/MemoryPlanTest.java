@@ -350,7 +350,7 @@ class MemoryPlanTest {
     }
 
     @Test
-    void aReportBeginsWithWhatOldClientsRead() throws MalformedException {
+    void aReportIsDecodedAsItWasEncoded() throws MalformedException {
         Configuration first = cluster("raft", Settings.NONE);
         Abilities code = new Abilities(10, new TreeMap<>(), new TreeMap<>());
         MemoryReport memory = report(512, new GroupUse(3, Map.of(KEY, 2L), 1));
@@ -358,14 +358,6 @@ class MemoryPlanTest {
         NodeReport report = new NodeReport(1, first, 0, code, new TreeMap<>(), memory, objections, 77);
         Bytes whole = report.encode();
         assertThat(ByteReader.all(whole, NodeReport::decode)).isEqualTo(report);
-
-        int added = 4 + 4 + 16 + "2a mistake".length() + 8;
-        NodeReport ofRelease = ByteReader.all(whole.slice(0, whole.length() - added), NodeReport::decode);
-        assertThat(ofRelease.memory()).isEqualTo(memory);
-        assertThat(ofRelease.objections()).isEmpty();
-        assertThat(ofRelease.abilities().revision())
-                .as("the upgrade of release 0.14 is held back too")
-                .isEqualTo(9);
     }
 
     @Test

@@ -61,7 +61,7 @@ class QueryAndStatusTest {
         whileFirstOfTwoCallbacksBlocks(second -> {
             CompletableFuture<Outcome> unused = world.client.query(Bytes.utf8("next"), ClientFixture.LONG);
             world.runtime.run(Duration.ofMillis(5));
-            assertThat(second).isCompletedWithValue(ClientFixture.reply("2"));
+            assertThat(second).isCompletedWithValue(ClientFixture.reply("b"));
             assertThat(nodes.next().frame().joinedPayload()).isEqualTo(Bytes.utf8("next"));
         });
     }
@@ -74,7 +74,7 @@ class QueryAndStatusTest {
             world.runtime.run(Duration.ZERO);
             CompletableFuture<Outcome> late = world.client.query(Bytes.utf8("late"), ClientFixture.LONG);
             world.runtime.run(Duration.ZERO);
-            assertThat(second).isCompletedWithValue(ClientFixture.reply("2"));
+            assertThat(second).isCompletedWithValue(ClientFixture.reply("b"));
             ClientFixture.assertRefused(held, "NO_QUORUM");
             ClientFixture.assertRefused(late, "NO_QUORUM");
         });
@@ -94,24 +94,14 @@ class QueryAndStatusTest {
         CompletableFuture<Outcome> seen =
                 first.thenApply(any -> got.orTimeout(1, TimeUnit.MINUTES).join());
         world.settle();
-        say(nodes.next(), "", 0, "1");
-        say(nodes.next(), "", 0, "2");
+        echo(nodes.next());
         world.settle();
-        assertThat(seen).isCompletedWithValue(ClientFixture.reply("2"));
+        assertThat(seen).isCompletedWithValue(ClientFixture.reply("b"));
     }
 
     @Test
-    void smallQueriesShareAFrameOnceTheMemberHasSaidThatItTakesOne() throws Exception {
+    void smallQueriesShareAFrame() throws Exception {
         List<String> queries = List.of("a", "b", "c".repeat(20_000), "d", "e");
-        List<CompletableFuture<Outcome>> unused =
-                queries.stream().map(this::ask).toList();
-        world.settle();
-        assertThat(nodes.arrived).hasSize(5);
-        while (!nodes.arrived.isEmpty()) {
-            echo(nodes.next());
-        }
-        world.settle();
-
         List<CompletableFuture<Outcome>> outcomes =
                 queries.stream().map(this::ask).toList();
         world.settle();
@@ -136,10 +126,8 @@ class QueryAndStatusTest {
                 .map(each -> new QueryFrames.Answer(each.header().getId(), each.query()))
                 .toList();
         boolean shared = answers.size() > 1;
-        Bytes header = Protobuf.encode(ClientWire.QueryReply.newBuilder()
-                .setId(answers.get(0).id())
-                .setTakesShared(true)
-                .setShared(shared));
+        Bytes header = Protobuf.encode(
+                ClientWire.QueryReply.newBuilder().setId(answers.get(0).id()).setShared(shared));
         asked.wire()
                 .say(Frame.of(
                         Frame.Kind.QUERY_REPLY,
@@ -158,8 +146,7 @@ class QueryAndStatusTest {
             meanwhile.accept(second);
         });
         world.settle();
-        say(nodes.next(), "", 0, "1");
-        say(nodes.next(), "", 0, "2");
+        echo(nodes.next());
         world.settle();
         checked.get(0, TimeUnit.SECONDS);
     }

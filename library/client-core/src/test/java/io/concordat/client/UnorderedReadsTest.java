@@ -14,6 +14,7 @@ import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.config.Limits;
 import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import io.concordat.transport.Frame;
+import io.concordat.transport.internal.QueryFrames;
 import io.concordat.transport.wire.ClientWire;
 import java.time.Duration;
 import java.util.List;
@@ -223,7 +224,7 @@ class UnorderedReadsTest {
     }
 
     @Test
-    void oneVoterCannotHoldReadsBackWithALargeAnswer() {
+    void oneVoterCannotHoldReadsBackWithALargeAnswer() throws MalformedException {
         sentOfBurst(1);
         answer(4, "x".repeat(3_000_000));
 
@@ -231,20 +232,24 @@ class UnorderedReadsTest {
     }
 
     @Test
-    void aLargeAnswerOfTwoVotersHoldsReadsBack() {
+    void aLargeAnswerOfTwoVotersHoldsReadsBack() throws MalformedException {
         sentOfBurst(1);
         List.of(3, 4).forEach(node -> answer(node, "x".repeat(1_000_000)));
 
         assertThat(sentOfBurst(10)).isEqualTo(3);
     }
 
-    private long sentOfBurst(int reads) {
+    private long sentOfBurst(int reads) throws MalformedException {
         world.nodes.arrived.clear();
         for (int i = 0; i < reads; i++) {
             CompletableFuture<Outcome> unused = world.client.query(Bytes.utf8("q"), LONG);
         }
         world.settle();
-        return world.nodes.arrived.stream().filter(what -> what.node() == 1).count();
+        long sent = 0;
+        for (FakeNodes.Arrived what : world.nodes.arrived) {
+            sent += what.node() == 1 ? QueryFrames.questions(what.frame()).size() : 0;
+        }
+        return sent;
     }
 
     private CompletableFuture<Outcome> read() {

@@ -3,6 +3,7 @@ package io.concordat.acceptance.etcd;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.internal.Protobuf;
+import io.concordat.change.internal.Release;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
@@ -124,9 +125,8 @@ public final class PortFlood {
                 new TreeMap<>(),
                 client.key().publicKey(),
                 0,
-                Hello.ABILITIES,
                 Bytes.EMPTY,
-                "");
+                Release.NUMBER);
         List<Channel> channels = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             CompletableFuture<Channel> greeted = new CompletableFuture<>();

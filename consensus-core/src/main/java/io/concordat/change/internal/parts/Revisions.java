@@ -85,8 +85,6 @@ public final class Revisions {
     public static final int COPIED_ARRAYS = 10;
     /** An idle group with a timer records its time at least once a minute. */
     public static final int TIME_EACH_MINUTE = 10;
-    /** The only voter raises its floor after a start from a copy, even if it has learners. */
-    public static final int COPIES_BESIDE_LEARNERS = 10;
 
     private Revisions() {}
 }

@@ -5,10 +5,7 @@ import io.concordat.batch.LogEntry;
 import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.MalformedException;
-import io.concordat.change.Configuration;
 import io.concordat.change.internal.CopyNotice;
-import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Membership;
 import io.concordat.engine.internal.log.RecordFormat.StoredHardState;
 import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
@@ -90,7 +87,7 @@ final class LogOpener {
         if (empty) {
             contents = LogContents.ofGenesis(setup);
         }
-        if (slots.isCopy() && mayNoteCopy() && !empty && recovery instanceof Recovery.Intact) {
+        if (slots.isCopy() && setup.voters() == 1 && !empty && recovery instanceof Recovery.Intact) {
             // In a term of its own, as if it had been elected. The watermark names this file only afterwards, so a
             // crash in between repeats the notice.
             hardState = new HardState(Math.max(hardState.term(), contents.tail.term()) + 1, owner.node());
@@ -119,16 +116,6 @@ final class LogOpener {
                 contents.lastProposedNanos,
                 contents.lastDate,
                 boots);
-    }
-
-    /** A learner must execute the notice too, and below revision 10 it may run release 0.14. */
-    private boolean mayNoteCopy() {
-        EpochHistory history = setup.history();
-        Configuration epoch = history == null ? null : history.configuration();
-        return setup.voters() == 1
-                && (epoch == null
-                        || epoch.roster().members().size() == 1
-                        || epoch.revision() >= Revisions.COPIES_BESIDE_LEARNERS);
     }
 
     private void noteCopy(LogContents contents, StoredHardState elected, long wallMillis) throws StorageException {

@@ -1,10 +1,8 @@
 package io.concordat.net.internal.trust;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.Release;
-import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.internal.frame.FrameCodec.FrameDecoder;
@@ -30,8 +28,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,15 +43,13 @@ public record Endpoint(
         SortedMap<String, String> configuration,
         CurrentEpoch current,
         WireCounters counters,
-        SettingValues values,
-        OlderReleases older) {
+        SettingValues values) {
     /** From the connection's first byte, TLS included, to the other side's hello. */
     public static final long HELLO_MILLIS = 5_000;
 
     /** The same between members. On a busy machine a new JVM needs longer, and beginning again would cost more. */
     public static final long MEMBER_HELLO_MILLIS = 30_000;
 
-    private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
     private static final int CLIENT_TRUSTED_BYTES = 64 << 10;
 
     public Limits limits() {
@@ -73,7 +67,7 @@ public record Endpoint(
     /** Why the other side cannot work with this one, whatever its key; null if it can. */
     public @Nullable RejectReason mismatch(Hello theirs) {
         RejectReason foreign = theirs.foreign(cluster);
-        RejectReason refusal = foreign == null ? tooOld(theirs) : foreign;
+        RejectReason refusal = foreign == null ? theirs.tooOld() : foreign;
         if (refusal == null && comparesSettings(theirs)) {
             // A client without a configuration accepts that of the node.
             boolean unknown = self == 0 && configuration.isEmpty();
@@ -87,24 +81,6 @@ public record Endpoint(
     public boolean comparesSettings(Hello theirs) {
         EpochHistory history = enrolment().history();
         return history == null || (history.epoch() == 0 && theirs.epoch() == 0);
-    }
-
-    /** Why the other side's release cannot work with this one; null if it can. */
-    public @Nullable RejectReason tooOld(Hello theirs) {
-        Enrolment enrolment = enrolment();
-        // A member that is behind must be able to learn that the cluster has a later revision.
-        boolean decides = self != 0 && theirs.epoch() <= enrolment.epoch();
-        return older.refusal(theirs, decides ? revision(enrolment.history()) : Revisions.NEWEST);
-    }
-
-    /** The newest one if this side does not know it. */
-    private int revision(@Nullable EpochHistory history) {
-        if (history != null && history.epoch() > 0) {
-            Configuration newest = history.configuration();
-            return newest == null ? Revisions.NEWEST : newest.revision();
-        }
-        Matcher first = NUMBER.matcher(configuration.getOrDefault(Hello.ENGINE, ""));
-        return first.lookingAt() ? Integer.parseInt(first.group()) : Revisions.NEWEST;
     }
 
     /** Our configuration, with each setting written as in {@code theirs} where both mean the same. */
@@ -131,7 +107,6 @@ public record Endpoint(
                 enrolment.epoch() == 0 ? configuration : Collections.emptySortedMap(),
                 current.publicKey(),
                 enrolment.epoch(),
-                Hello.ABILITIES,
                 Bytes.EMPTY,
                 Release.NUMBER);
     }

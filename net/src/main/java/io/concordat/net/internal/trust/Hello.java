@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.internal.Protobuf;
+import io.concordat.change.internal.Release;
 import io.concordat.error.ErrorCode;
 import io.concordat.net.wire.HelloWire;
 import io.concordat.transport.Frame;
@@ -30,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * @param configuration the agreed configuration by key; empty if the sender is a client without it
  * @param key the public key that the sender claims; used only in an insecure cluster
  * @param epoch the newest one of the sender
- * @param abilities one bit each, see {@link #ABILITIES}
  * @param address the IP address at which a node that dials listens; empty if it has not said so
  * @param release that of the sender, such as {@code 0.15.0}; empty before release 0.15
  */
@@ -47,7 +47,6 @@ public record Hello(
         SortedMap<String, String> configuration,
         Bytes key,
         long epoch,
-        int abilities,
         Bytes address,
         String release) {
     /** An agreed key that only nodes compare: the revision of the rules by which they execute a log. */
@@ -58,10 +57,8 @@ public record Hello(
 
     static final int MIN_VERSION = 1;
     static final int MAX_VERSION = 1;
-    /** Every side sends all three bits, because release 0.14 takes a side that lacks one for an early release. */
-    public static final int ABILITIES = 7;
-    /** The last ability, which release 0.10 has added. */
-    static final int PULSES = 4;
+    /** Release 0.15 refuses a hello without these bits. */
+    private static final int ABILITIES = 7;
 
     private static final int MAX_KEYS = 128;
     private static final Pattern KEY = Pattern.compile("[a-z0-9.-]{1,64}");
@@ -89,7 +86,7 @@ public record Hello(
                 .putAllConfiguration(configuration)
                 .setKey(Protobuf.string(key))
                 .setEpoch(epoch)
-                .setAbilities(abilities)
+                .setAbilities(ABILITIES)
                 .setAddress(Protobuf.string(address))
                 .setRelease(release));
         return Frame.of(Frame.Kind.HELLO, 0, header, Bytes.EMPTY);
@@ -123,7 +120,6 @@ public record Hello(
                 configuration(wire.getConfigurationMap()),
                 Protobuf.bytes(wire.getKey()),
                 wire.getEpoch(),
-                wire.getAbilities(),
                 Protobuf.bytes(wire.getAddress()),
                 wire.getRelease());
     }
@@ -150,7 +146,6 @@ public record Hello(
                 agreed,
                 key,
                 newest,
-                abilities,
                 listening,
                 release);
     }
@@ -170,6 +165,15 @@ public record Hello(
                             + "; check the address, and after a founding compare the fingerprints");
         }
         return null;
+    }
+
+    /** Why the sender's release cannot work with this one; null if it can. A sender can lie only to its own cost. */
+    @Nullable
+    RejectReason tooOld() {
+        return Release.isTooOld(release)
+                ? new RejectReason(
+                        ErrorCode.WRONG_VERSION, node == 0 ? Release.refusalOfClient() : Release.refusalOfNode(node))
+                : null;
     }
 
     /** Checks what must agree in epoch 0; null if it does. */

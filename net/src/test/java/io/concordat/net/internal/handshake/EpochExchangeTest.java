@@ -16,7 +16,6 @@ import io.concordat.net.internal.keys.Ed25519Key;
 import io.concordat.net.internal.socket.IoLoops;
 import io.concordat.net.internal.trust.CurrentEpoch;
 import io.concordat.net.internal.trust.Endpoint;
-import io.concordat.net.internal.trust.OlderReleases;
 import io.concordat.net.internal.trust.SettingValues;
 import io.concordat.net.internal.trust.WireCounters;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -96,13 +95,7 @@ class EpochExchangeTest {
         CurrentEpoch current = new CurrentEpoch(0, Set.of(), cluster.first.security(key), Limits.DEFAULTS);
         current.follow(cluster.at(0), Limits.DEFAULTS);
         return new Endpoint(
-                0,
-                TestCluster.CLUSTER,
-                TestCluster.AGREED,
-                current,
-                new WireCounters(),
-                SettingValues.AS_TEXT,
-                new OlderReleases());
+                0, TestCluster.CLUSTER, TestCluster.AGREED, current, new WireCounters(), SettingValues.AS_TEXT);
     }
 
     private static Outcome visit(ChangingCluster cluster, Ed25519Key key, InetSocketAddress port) throws Exception {

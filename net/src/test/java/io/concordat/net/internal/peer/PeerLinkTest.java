@@ -3,6 +3,7 @@ package io.concordat.net.internal.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.Release;
 import io.concordat.net.Probe;
 import io.concordat.net.Recorder;
 import io.concordat.net.TestCluster;
@@ -117,9 +118,8 @@ class PeerLinkTest {
                 TestCluster.AGREED,
                 key,
                 0,
-                Hello.ABILITIES,
                 Bytes.EMPTY,
-                "");
+                Release.NUMBER);
         return probe.dial(cluster.peerAddress(2), null, hello);
     }
 }

@@ -42,7 +42,6 @@ class HelloTest {
             AGREED,
             Bytes.wrap(new byte[32]),
             9,
-            Hello.ABILITIES,
             Bytes.fromHex("0a000001"),
             "0.15.0");
 

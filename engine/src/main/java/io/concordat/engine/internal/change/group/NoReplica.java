@@ -40,7 +40,6 @@ public final class NoReplica {
                 .setSigned(setup.signing())
                 .setSync(setup.facts().sync())
                 .putAllConditions(conditions)
-                .setReadyKnown(true)
                 .setRelease(Release.NUMBER)
                 .setChanges(true)
                 .build();

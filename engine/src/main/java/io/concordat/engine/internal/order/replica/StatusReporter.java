@@ -215,7 +215,6 @@ final class StatusReporter {
                 .setStateLimitBytes(applier.gauges.room.ofGroup().limit().bytes())
                 .setStateUsedPercent(applier.gauges.room.usedPercent())
                 .setStateWarning(applier.gauges.room.warning())
-                .setReadyKnown(true)
                 .setRelease(Release.NUMBER)
                 .setChanges(epoch.changes())
                 .putAllMachine(withEscapedNames(applier.gauges.metrics()))

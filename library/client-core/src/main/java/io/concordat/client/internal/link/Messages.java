@@ -134,16 +134,11 @@ public final class Messages {
      *
      * @param share how many commands the session may have in flight. If there is no room for one, it is 0, or below
      *     that by the milliseconds that the group's full links need for their backlog
-     * @param takesShared whether the node has said that queries may share a frame
      */
-    public record Received(Answer answer, long epoch, long skipped, OptionalInt share, boolean takesShared) {
-        Received(Answer answer, long epoch, long skipped, OptionalInt share) {
-            this(answer, epoch, skipped, share, false);
-        }
-
+    public record Received(Answer answer, long epoch, long skipped, OptionalInt share) {
         /** Another answer under the same header. */
         Received with(Answer other) {
-            return new Received(other, epoch, skipped, share, takesShared);
+            return new Received(other, epoch, skipped, share);
         }
 
         Received(Answer answer, long epoch) {
@@ -317,7 +312,7 @@ public final class Messages {
             List<Received> all = new ArrayList<>(answers.size());
             for (QueryFrames.Answer each : answers) {
                 Answer answer = new QueryAnswer(each.id(), each.bytes(), failure, false, in.getIndex());
-                all.add(new Received(answer, in.getEpoch(), in.getSkipped(), OptionalInt.empty(), in.getTakesShared()));
+                all.add(new Received(answer, in.getEpoch(), in.getSkipped(), OptionalInt.empty()));
             }
             return all;
         }

@@ -32,7 +32,6 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
     private final Events events;
     final long dialledAt;
     private final SharedQueries queries = new SharedQueries(this::transmit);
-    private boolean takesShared;
     private boolean collecting;
     private ClientDialer.@Nullable Link link;
     private boolean ended;
@@ -83,7 +82,7 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
 
     @Override
     public void send(Frame frame) {
-        if (collecting && takesShared && frame.kind() == Frame.Kind.QUERY) {
+        if (collecting && frame.kind() == Frame.Kind.QUERY) {
             queries.add(frame);
         } else {
             queries.send();
@@ -177,7 +176,6 @@ public final class NodeConnection implements GroupConnection, ClientDialer.Liste
 
     private void answered(Messages.Received received) {
         if (!ended) {
-            takesShared |= received.takesShared();
             received.share()
                     .ifPresent(share -> events.offered(node, received.answer().session(), share));
             events.answered(this, received);

@@ -76,7 +76,7 @@ public sealed interface FormingAnswer {
      * @param refused whether the peer does not accept the secret
      */
     record None(String reason, boolean refused) implements FormingAnswer {
-        /** Release 0.14 rejects a further kind or field, so the encoding has only these words to say so. */
+        /** Release 0.15 rejects a further kind or field, so the encoding has only these words to say so. */
         private static final String WAITS_FOR = "it waits for cluster ";
 
         /** The answer of an empty founder that has heard of {@code cluster}, and may need to be reminded of it. */

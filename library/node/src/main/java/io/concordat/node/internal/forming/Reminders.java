@@ -94,7 +94,7 @@ final class Reminders implements AutoCloseable {
         return new Peer(member.name(), new HostAddress(at.host(), at.peerPort()));
     }
 
-    /** Asks first, because the member may only be starting, and release 0.14 counts a reminder as malformed. */
+    /** Asks first, because the member may only be starting. */
     private CompletableFuture<?> remind(Peer peer, Reminder reminder) {
         GuestTransport guest = transport();
         return PeerLookup.ask(guest, peer, new Question("", peer.name(), false))

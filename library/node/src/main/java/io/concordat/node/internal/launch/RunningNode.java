@@ -239,7 +239,6 @@ public final class RunningNode extends HostedNode {
     private void openFronts() throws StartRefused {
         admitOwnClient();
         epochs.transport.onEpochs(host::learn);
-        epochs.transport.askReleasesBy(this::releaseOf);
         synchronized (ports) {
             logNames();
             warnOfSettings();
@@ -253,17 +252,6 @@ public final class RunningNode extends HostedNode {
             secret.finishJoining();
             secret.watchForOtherClusters(this::stopServing);
         }
-    }
-
-    /** Opening the node's client reads files, so the pool does that. */
-    private CompletableFuture<String> releaseOf(int member) {
-        String first = directory.epochs().file().groups().get(0).name();
-        return CompletableFuture.supplyAsync(
-                        () -> ((ClientGroup) clients().group(first)).client(),
-                        setup.runtime().pool())
-                // This index is never reached, so the member does not hash its state.
-                .thenCompose(client -> client.status(member, Long.MAX_VALUE, Duration.ZERO, Duration.ofMinutes(1)))
-                .thenApply(status -> status.getRelease());
     }
 
     private void stopServing(String reason) {
