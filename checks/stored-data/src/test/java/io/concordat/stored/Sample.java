@@ -126,7 +126,7 @@ final class Sample implements AutoCloseable {
     }
 
     boolean hasParties() {
-        return release(name) == 13;
+        return release(name) == 13 || release(name) == 15;
     }
 
     boolean hasEtcdUsers() {
@@ -180,6 +180,14 @@ final class Sample implements AutoCloseable {
         }
         if (release(name) == 14) {
             return builder.host("lots", Lots::new).host("stored-lots", Concordat.onDisk(Lots::new));
+        }
+        if (release(name) == 15) {
+            hostParties(builder, home);
+            for (String version : List.of("1", "2")) {
+                builder.host("depot", () -> new Depot(version))
+                        .host("stored-depot", Concordat.onDisk(() -> new Depot(version)));
+            }
+            return builder;
         }
         if (hasVisitors()) {
             RocksDbStore visitors = new RocksDbStore(home.resolveSibling(home.getFileName() + "-visitors"));

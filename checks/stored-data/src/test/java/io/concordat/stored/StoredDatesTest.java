@@ -28,7 +28,7 @@ class StoredDatesTest {
     @TempDir
     Path directory;
 
-    @Tag("smoke")
+    @Tag("nightly")
     @ParameterizedTest
     @ValueSource(strings = {"0.14/pbft-killed", "0.14/raft-stopped"})
     void aClusterKeepsEveryDateAlsoThroughItsUpgrade(String name) throws Exception {

@@ -170,14 +170,19 @@ class StoredIdsAndOutboxTest {
     /** Returns the number that each group has given to a new message. */
     private static List<Long> continueEachGroup(Sample sample) throws Exception {
         StoredRevisionThreeTest.assertValues(sample.firstNode());
+        return continueEachGroup(sample, LAST_SENT);
+    }
+
+    /** @param lastSent the highest number that the sample has acknowledged */
+    static List<Long> continueEachGroup(Sample sample, long lastSent) throws Exception {
         List<Long> numbers = new ArrayList<>();
         for (String group : sample.parcelGroups()) {
             assertRepeatsGetTheirFirstReplies(sample.firstNode(), group);
-            numbers.add(addAndDeliver(sample, group));
+            numbers.add(addAndDeliver(sample, group, lastSent));
         }
         if (sample.hasParties()) {
             for (String group : List.of("parties", "stored-parties")) {
-                numbers.add(continueParty(sample.firstNode(), group, "a", LAST_SENT));
+                numbers.add(continueParty(sample.firstNode(), group, "a", lastSent));
                 numbers.add(continueParty(sample.firstNode(), group, "b", 0));
             }
         }
@@ -219,12 +224,12 @@ class StoredIdsAndOutboxTest {
         assertThat(parcels.submit(new Ship("id-1", "other")).get()).isEqualTo(new IdReused());
     }
 
-    private static long addAndDeliver(Sample sample, String group) throws Exception {
+    private static long addAndDeliver(Sample sample, String group, long lastSent) throws Exception {
         var parcels = sample.firstNode().group(group, Parcels.CODEC);
         Ship added = new Ship("new", "tea");
         long number = ((Accepted) parcels.submit(added).get()).number();
         Map<Long, Ship> expected = new HashMap<>(Map.of(number, added));
-        LongStream.rangeClosed(LAST_SENT + 1, Sample.VALUES).forEach(old -> expected.put(old, Parcels.sample(old)));
+        LongStream.rangeClosed(lastSent + 1, Sample.VALUES).forEach(old -> expected.put(old, Parcels.sample(old)));
 
         Map<Long, Ship> received = new ConcurrentHashMap<>();
         sample.nodes().forEach(node -> Parcels.RELAY.start(node, group, received::put));
