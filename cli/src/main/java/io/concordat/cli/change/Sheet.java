@@ -28,6 +28,12 @@ final class Sheet {
     private static final Pattern ERROR_VALUE = Pattern.compile(TableRow.ERROR_VALUE);
     private static final Pattern HAS_RIGHTS = Pattern.compile("(?<![^\\s,;\"])" + TableRow.RIGHTS);
 
+    private static final String WHOLE_CELL = "(?:^|[\\t,;\"]) *+(?:all|none) *+(?:$|[\\t,;\"#])";
+    private static final String AFTER_NAME = "^\\h*+\\S++\\h++(?:all|none)(?:\\h*+$|\\h++#|\\h.*[./]\\w)";
+    /** The words all and none count only where a row would have them, and not as in "Keys of all partners". */
+    private static final Pattern RIGHTS_IN_TEXT =
+            Pattern.compile("(?im)(?<![^\\s,;\"])(?:read|write):|" + WHOLE_CELL + "|" + AFTER_NAME);
+
     private static final Pattern RIGHT_IN_NOTE = Pattern.compile("(?i)(?:^|\\b(?=\\w++:\\S))(?:read|write):");
     /** People align columns with several tabs, which end no cells. */
     private static final Pattern ALIGNED_HEADINGS =
@@ -141,7 +147,7 @@ final class Sheet {
     private static void requireNoHiddenRow(int number, List<String> row) {
         for (String cell : row) {
             String[] lines = cell.split("\\R", 2);
-            if (lines.length > 1 && HAS_RIGHTS.matcher(lines[1]).find()) {
+            if (lines.length > 1 && RIGHTS_IN_TEXT.matcher(lines[1]).find()) {
                 throw refusal(
                         number,
                         "a cell names rights after a line break, so a quote stays open or it may hide a row",
@@ -152,7 +158,7 @@ final class Sheet {
 
     private static void requireTitle(int number, List<String> row) {
         if (!cell(row, 0).startsWith("#")
-                && row.stream().anyMatch(cell -> HAS_RIGHTS.matcher(cell).find())) {
+                && row.stream().anyMatch(cell -> RIGHTS_IN_TEXT.matcher(cell).find())) {
             throw refusal(number, "it names rights above the headings", "the headings first, or # before a title");
         }
     }

@@ -70,6 +70,13 @@ class ClientTableTest {
         return ClientTable.read(file).applyTo(PRESENT);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Keys of all partners", "Keys for all", "All keys", "Rights: none of them final"})
+    void aTitleOrNoteMayHaveTheWordsAllAndNone(String prose) throws IOException {
+        assertThat(applied(prose + ",\nNAME,RIGHTS,NOTE\nold,none,\"first line\n" + prose + "\"\n"))
+                .isEqualTo(applied("old none"));
+    }
+
     @Test
     void rowsEnrolKeysAndReplaceRightsAndOtherKeysStay() throws IOException {
         Configuration next = applied(PLAIN + key("unnamed").toHex() + " write:g:x*,read:g:x");
@@ -151,6 +158,8 @@ class ClientTableTest {
                 arguments("\nold,all", "rights are missing"),
                 arguments("\nNAME,RIGHTS,Rights\nold,all,none", "two columns"),
                 arguments("\nold,none\nNAME,RIGHTS", "above the headings"),
+                arguments("\nold all old.txt\nNAME,RIGHTS", "above the headings"),
+                arguments("\nold none # has left\nNAME,RIGHTS", "above the headings"),
                 arguments("NAME,RIGHTS\nold,read:g:a,write:g:b", "a right stands in place"),
                 arguments("NAME,RIGHTS,NOTE\nold,read:g:a,write:g:b", "the column 'NOTE' has a right"),
                 arguments("NAME,RIGHTS,NOTE\nold,all,only read:g:a", "the column 'NOTE' has a right"),

@@ -83,6 +83,9 @@ public final class SavedText {
     /** Lines of UTF-8 that a shell has appended to UTF-16 would read as one line of Chinese, and be skipped. */
     private static final class WithoutAppendedLines extends FilterInputStream {
         private byte last;
+        private boolean inCharacter;
+        /** Gurmukhi and Gujarati letters end with the byte of a line break too. */
+        private boolean onlyIndicInWord = true;
 
         WithoutAppendedLines(InputStream in) {
             super(in);
@@ -91,13 +94,25 @@ public final class SavedText {
         @Override
         public int read(byte[] to, int from, int most) throws IOException {
             int count = super.read(to, from, most);
-            if (count > 0) {
-                last = to[from + count - 1];
-            } else if (count < 0 && last == '\n') {
+            for (int i = 0; i < count; i++) {
+                follow(to[from + i]);
+            }
+            if (count < 0 && last == '\n' && (inCharacter || !onlyIndicInWord)) {
                 throw new CharConversionException(
                         "the text begins in UTF-16, but ends in another encoding; save all of it as UTF-8");
             }
             return count;
+        }
+
+        private void follow(byte next) {
+            if (inCharacter) {
+                char character = (char) (next << 8 | (last & 0xff));
+                boolean indic = next == '\n' && Character.isDefined(character);
+                boolean joins = Character.getType(character) == Character.FORMAT;
+                onlyIndicInWord = next == 0 || (onlyIndicInWord && (indic || joins));
+            }
+            inCharacter = !inCharacter;
+            last = next;
         }
     }
 

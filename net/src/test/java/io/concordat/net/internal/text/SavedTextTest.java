@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,5 +51,13 @@ class SavedTextTest {
 
         assertThatThrownBy(() -> SavedText.decode(Arrays.copyOf(saved, saved.length - 1), "f"))
                 .hasMessageContaining("line 2");
+    }
+
+    @Test
+    void utf16MayEndWithALetterWhoseLastByteIsThatOfALineBreak() throws Exception {
+        String text = "shop all # \u0a97\u0ac1\u0a9c\u0ab0\u0abe\u0aa4\u0ac0";
+
+        assertThat(SavedText.decode(("\ufeff" + text).getBytes(StandardCharsets.UTF_16LE), "keys"))
+                .isEqualTo(text);
     }
 }
