@@ -14,7 +14,18 @@ public final class ClusterTime {
     /** Allowance for one proposal reaching a replica faster than an earlier one. */
     public static final long SURPLUS_NANOS = 500_000_000;
 
-    /** Lock clients allow for 1 % drift. The rest of it covers the difference between correct clocks. */
+    /**
+     * By how much a clock may run fast or slow, in parts per million. chrony slews by up to 83,333 by default, and the
+     * rest is for the error of the hardware.
+     */
+    public static final long SLEW_PPM = 85_000;
+
+    /**
+     * The part of a lease that its holder does not use. It covers a holder whose clock is slow by {@link #SLEW_PPM},
+     * members whose clocks are fast by as much, and the 1/128 that a Byzantine primary can add.
+     */
+    public static final double LEASE_MARGIN = 0.17;
+
     private static final int DRIFT = 128;
     /** Replicas of a new cluster start at different times. No lease exists yet that could end too early. */
     private static final long FIRST_START_NANOS = 60_000_000_000L;

@@ -87,6 +87,13 @@ public interface Protocol {
      */
     default void announceCommit() {}
 
+    /**
+     * The {@code now} of the following steps lacks {@code nanos} more, in which the host seems to have been suspended. A
+     * lease that this replica holds has run on. It may have been only a step of the wall clock, so a promise to another
+     * replica must not end earlier. Called between steps.
+     */
+    default void suspended(long nanos) {}
+
     /** The newest index at which a quorum has signed another state than this replica had; 0 for none. */
     default long disprovedIndex() {
         return 0;

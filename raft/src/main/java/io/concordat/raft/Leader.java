@@ -610,6 +610,10 @@ final class Leader implements RoleState {
         serveReads();
     }
 
+    void suspended(long nanos) {
+        reads.shortenLease(nanos);
+    }
+
     @Override
     public void logRead(Event.LogRead read) {
         followers.forEach((node, progress) -> replication.read(node, progress, read, core.now()));

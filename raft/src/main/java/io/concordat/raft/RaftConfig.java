@@ -4,6 +4,7 @@ import io.concordat.change.internal.settings.LocalOverrides;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
+import io.concordat.protocol.ClusterTime;
 
 /**
  * Raft's settings. Durations in nanoseconds, sizes in bytes.
@@ -97,6 +98,8 @@ record RaftConfig(
         if (drift < 0 || drift > MILLION / 2) {
             throw new IllegalArgumentException("raft.max-clock-drift is 0 to 500000 parts per million, not " + drift);
         }
+        // The agreed default is frozen, and too small for a clock that NTP slews.
+        drift = Math.max(drift, ClusterTime.SLEW_PPM);
         return election / (MILLION + drift) * (MILLION - drift);
     }
 

@@ -149,6 +149,13 @@ final class RaftProtocol implements Protocol {
     }
 
     @Override
+    public void suspended(long nanos) {
+        if (roles.current() instanceof Leader leader) {
+            leader.suspended(nanos);
+        }
+    }
+
+    @Override
     public void announceCommit() {
         if (roles.current() instanceof Leader leader) {
             leader.announceCommit();

@@ -115,6 +115,32 @@ class LeaseRulesTest {
     }
 
     @Test
+    void theDefaultLeaseAllowsForSlewedClocks() {
+        for (long age : new long[] {420, 424}) {
+            Bench b = new Bench(3, Settings.of(Map.of("raft.lease", "true")));
+            b.becomeLeader();
+            b.acknowledge(2, 2);
+            b.silence();
+            b.answer(2, beat(b));
+            b.tick(40);
+            b.cluster.now += (age - 400) * MILLI;
+            long read = b.cluster.read(1);
+            assertThat(b.replica.reads.containsKey(read)).as("after %d ms", age).isEqualTo(age < 422);
+        }
+    }
+
+    @Test
+    void aLeaseRunsOnWhileTheLeadersHostIsSuspended() {
+        Bench b = leader();
+        b.answer(2, beat(b));
+        b.replica.protocol().suspended(400 * MILLI);
+        assertThat(b.replica.reads.get(b.cluster.read(1))).isEqualTo("index 2");
+        b.replica.protocol().suspended(10 * MILLI);
+        long late = b.cluster.read(1);
+        assertThat(b.replica.reads).doesNotContainKey(late);
+    }
+
+    @Test
     void R56_aPauseRevokesTheLease() {
         Bench b = leader();
         b.answer(2, beat(b));

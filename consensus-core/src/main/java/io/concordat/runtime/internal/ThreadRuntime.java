@@ -21,6 +21,9 @@ import org.slf4j.Logger;
 
 /** The runtime for production: one thread per loop, a small pool for signatures, the system's clock. Thread-safe. */
 public final class ThreadRuntime implements HostRuntime {
+    /** The clocks of this host. */
+    public static final Clock CLOCK = new SystemClock();
+
     private static final Logger LOG = Logs.of(ThreadRuntime.class);
 
     /** How long {@link #close} waits before it interrupts a task, such as a state machine that blocks. */
@@ -33,7 +36,6 @@ public final class ThreadRuntime implements HostRuntime {
 
     private final String name;
     private final OwnedThreads threads = new OwnedThreads();
-    private final Clock clock = new SystemClock();
     private final RandomSource random = SeededRandom.fromEntropy();
     private final Consumer<Throwable> failures;
     private final List<ThreadLoop> loops = new ArrayList<>();
@@ -60,7 +62,7 @@ public final class ThreadRuntime implements HostRuntime {
 
     @Override
     public Clock clock() {
-        return clock;
+        return CLOCK;
     }
 
     @Override
@@ -101,7 +103,7 @@ public final class ThreadRuntime implements HostRuntime {
     }
 
     private Loop newLoop(String loopName, boolean lasting) {
-        ThreadLoop loop = new ThreadLoop(name + "-" + loopName, clock, failures, lasting, threads);
+        ThreadLoop loop = new ThreadLoop(name + "-" + loopName, CLOCK, failures, lasting, threads);
         synchronized (loops) {
             loops.add(loop);
             if (closed) {

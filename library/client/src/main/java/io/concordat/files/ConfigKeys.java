@@ -127,7 +127,7 @@ public final class ConfigKeys {
                             + " takes at least one election timeout."),
             ConfigKey.of(CLUSTER, NUMBER, "raft.max-clock-drift", "10000", "0 to 500000")
                     .means("How much the rate of any node's clock may differ from the true rate, in parts per"
-                            + " million."),
+                            + " million. A lease allows for at least 85000, because NTP may slew a clock that fast."),
             ConfigKey.of(CLUSTER, DURATION, "pbft.request-timeout", "2s", "100ms to 60s")
                     .means("How long a request may wait before a backup suspects the primary. The timeout grows"
                             + " while views keep failing."),

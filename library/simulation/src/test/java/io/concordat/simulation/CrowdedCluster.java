@@ -275,7 +275,7 @@ final class CrowdedCluster {
     final class Member implements HostSetup.NodeFacts {
         final int number;
         final SimulatedDisk disk;
-        private final NodeClock clock;
+        final NodeClock clock;
         Incarnation process;
         ReplicaHost host;
 

@@ -8,6 +8,7 @@ import io.concordat.protocol.ProtocolFactory;
 import io.concordat.protocol.ProtocolStart;
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.internal.protocol.ForwardingProtocol;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,18 @@ class LeaseDriftTest {
     @Test
     void clocksWithinTheBoundNeverMakeAReadStale() {
         run(drifting(950, 1_050), 50_000, Seeds.last(1, 12)).orThrow();
+    }
+
+    @Test
+    void withTheDefaultBoundNeitherSuspensionsNorSlewingMakeAReadStale() {
+        Simulation.of(new RaftFactory())
+                .settings(Settings.of(Map.of("raft.lease", "true")))
+                .clients(6)
+                .faults("suspend,clock-slew,partition")
+                .time(Duration.ofSeconds(10))
+                .seeds(1, Seeds.last(3, 30))
+                .run()
+                .orThrow();
     }
 
     private static SimulationReport run(ProtocolFactory protocol, long bound, long seeds) {

@@ -139,7 +139,7 @@ class LimiterOverDataCentresTest {
                     ClientSetup.Timeouts.DEFAULTS,
                     cluster.plan.protocol.replies()));
             Bytes holder = new ByteWriter(16).u64(0).u64(centre).toBytes();
-            limiter = new Decider(link, "", holder, clock::monotonicNanos, () -> {});
+            limiter = new Decider(link, "", holder, clock, () -> {});
             open();
         }
 

@@ -38,8 +38,8 @@ class LockTimingTest {
     }
 
     @Test
-    void aGrantIsSafeForNearlyItsTimeToLive() {
-        assertThat(held.remaining()).isBetween(TTL.minusMillis(200), TTL);
+    void aGrantIsSafeForMostOfItsTimeToLive() {
+        assertThat(held.remaining()).isBetween(TTL.minusMillis(300), TTL.minusMillis(170));
     }
 
     @Test

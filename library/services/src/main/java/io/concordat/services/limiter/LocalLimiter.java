@@ -5,6 +5,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.Durations;
 import io.concordat.client.internal.Futures;
 import io.concordat.runtime.internal.OwnedThreads;
+import io.concordat.runtime.internal.ThreadRuntime;
 import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.internal.ClusterLink;
@@ -49,7 +50,7 @@ public final class LocalLimiter implements AutoCloseable {
         this.renewer = thread;
         this.link = link;
         this.decider =
-                new Decider(link, prefix, Bytes.wrap(holder), System::nanoTime, () -> LockSupport.unpark(thread));
+                new Decider(link, prefix, Bytes.wrap(holder), ThreadRuntime.CLOCK, () -> LockSupport.unpark(thread));
     }
 
     /** Starts a limiter with a thread that renews its tokens. */

@@ -76,10 +76,11 @@ final class Acquisition {
         number = session.nextAcquisition();
         LockCommand command = new LockCommand.Acquire(
                 request.key(), owner, request.need(), session.askedTtl().toNanos(), wait, number);
+        LeaseStart start = session.leaseStart();
         CompletableFuture<LockReply> sent = session.send(command, timeout, wait > 0 ? left(wait) : inOutage);
         CompletableFuture<?> unused = sent.whenComplete((reply, failure) -> {
             if (failure == null) {
-                answered(reply);
+                answered(reply, start);
             } else {
                 unanswered(Futures.cause(failure));
             }
@@ -131,15 +132,15 @@ final class Acquisition {
         result.completeExceptionally(failure);
     }
 
-    private void answered(LockReply reply) {
+    private void answered(LockReply reply, LeaseStart start) {
         if (reply instanceof LockReply.Held held) {
-            granted(held.fence(), held.holds(), session.safe(held.deadline()));
+            granted(held.fence(), held.holds(), session.safe(start, held.clusterNanos(), held.deadline()));
         } else if (reply instanceof LockReply.Deadlock deadlock) {
             result.completeExceptionally(new LockFailedException(deadlock.cycle()));
         } else if (reply instanceof LockReply.Refused no) {
             fail(no.code(), explain(no.code()));
         } else if (reply instanceof LockReply.Queued queued) {
-            queued(queued.ticket(), queued.clusterNanos());
+            queued(queued.ticket(), queued.clusterNanos(), start);
         } else {
             fail(ErrorCode.INTERNAL, "an acquisition was answered by " + reply);
         }
@@ -155,9 +156,9 @@ final class Acquisition {
         return names.explain(code, request.key()) + (names.allows(request.key()) ? " (" + request.name() + ")" : "");
     }
 
-    private void queued(long ticket, long since) {
+    private void queued(long ticket, long since, LeaseStart start) {
         CompletableFuture<LockEvent> event = new CompletableFuture<>();
-        CompletableFuture<?> handled = event.thenAccept(ended -> received(ended, since));
+        CompletableFuture<?> handled = event.thenAccept(ended -> received(ended, since, start));
         LockEvent early = session.await(ticket, event::complete);
         if (early != null) {
             event.complete(early);
@@ -186,9 +187,9 @@ final class Acquisition {
                 () -> session.awaitNoMore(ticket));
     }
 
-    private void received(LockEvent event, long queuedSince) {
+    private void received(LockEvent event, long queuedSince, LeaseStart start) {
         if (event instanceof LockEvent.Granted granted) {
-            granted(granted.fence(), granted.holds(), session.safe(granted.deadline()));
+            granted(granted.fence(), granted.holds(), session.safe(start, granted.clusterNanos(), granted.deadline()));
         } else if (event instanceof LockEvent.GaveUp gaveUp && gaveUp.why() == LockEvent.Why.OWNER_GONE) {
             sessionLost();
         } else {
@@ -209,19 +210,19 @@ final class Acquisition {
 
     /** The grant may be old, so that little of the lease is left. A renewal makes it certain. */
     private void confirm(long fence, int holds, int retries) {
-        long sent = session.now();
+        LeaseStart sent = session.leaseStart();
         CompletableFuture<LockReply> renewal =
                 session.send(new LockCommand.Renew(request.key(), owner, fence, 0), restOfWait());
         CompletableFuture<?> unused = renewal.whenComplete((reply, failure) -> {
             boolean slow =
-                    session.now() - sent > session.options().renewalPeriod().toNanos();
+                    session.now() - sent.sentNanos() > session.options().renewalPeriod().toNanos();
             if (!(reply instanceof LockReply.Held held)) {
                 notConfirmed(fence, failure);
             } else if (slow && retries > 0 && wait == LockCommand.FOR_EVER && !result.isDone()) {
                 // The lease counts from the sending, so a renewal that has waited for a leader proves little.
                 confirm(fence, holds, retries - 1);
             } else {
-                take(fence, holds, session.safe(held.deadline()));
+                take(fence, holds, session.safe(sent, held.clusterNanos(), held.deadline()));
             }
         });
         Futures.whenDone(result, () -> renewal.cancel(false));

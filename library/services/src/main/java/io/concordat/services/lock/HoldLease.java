@@ -38,6 +38,7 @@ final class HoldLease {
     private long safeUntil;
     private boolean lost;
     private boolean ended;
+    private boolean renewing;
     private Loop.@Nullable Timer watch;
     private Loop.@Nullable Timer renewal;
 
@@ -71,7 +72,8 @@ final class HoldLease {
         if (renewal == null) {
             // The lease counts from the sending, so a slow grant has used up a part of the first period.
             LockOptions options = session.options();
-            long used = Math.max(0, Durations.nanos(options.ttl()) - remainingNanos());
+            long whole = (long) (Durations.nanos(options.ttl()) * (1 - options.drift()));
+            long used = Math.max(0, whole - remainingNanos());
             renewal = session.afterNanos(Math.max(0, Durations.nanos(options.renewalPeriod()) - used), () -> renew(0));
         }
         return true;
@@ -91,6 +93,29 @@ final class HoldLease {
         safeUntil = Math.max(safeUntil, until);
         if (watch == null && !ended) {
             watch = session.afterNanos(Math.max(0, safeUntil - session.now()), this::watch);
+        }
+    }
+
+    /** The host was suspended, so the timers are late. A lease that has survived is renewed in time. */
+    void shortened() {
+        long left;
+        synchronized (this) {
+            if (watch == null || ended) {
+                return;
+            }
+            watch.cancel();
+            left = safeUntil - session.now();
+        }
+        watch();
+        if (left > 0 && left < Durations.nanos(ttl()) / 2) {
+            renewEarly();
+        }
+    }
+
+    private synchronized void renewEarly() {
+        if (renewal != null && !renewing && !ended) {
+            renewal.cancel();
+            renewal = session.afterNanos(0, () -> renew(0));
         }
     }
 
@@ -159,13 +184,16 @@ final class HoldLease {
 
     private void renew(int failures) {
         synchronized (this) {
-            if (ended) {
+            if (ended || renewing) {
                 return;
             }
+            renewing = true;
         }
         long sent = session.now();
         CompletableFuture<?> unused = renewNow().whenComplete((held, failure) -> {
             if (failure == null && !held) {
+                // The answer may have been too late for a suspended host, whose timer would end the lease much later.
+                session.lost(this);
                 return;
             }
             LockOptions options = session.options();
@@ -182,6 +210,7 @@ final class HoldLease {
             Duration rest = options.renewalPeriod().minusNanos(session.now() - sent);
             Duration pause = again ? options.retryDelay() : rest.isNegative() ? Duration.ZERO : rest;
             synchronized (this) {
+                renewing = false;
                 if (!ended) {
                     renewal = session.after(pause, () -> renew(again ? failures + 1 : 0));
                 }
@@ -202,9 +231,10 @@ final class HoldLease {
         LockCommand.Renew command = new LockCommand.Renew(name, owner, fence, 0);
         // An answer helps for as long as the lease lasts, and a second renewal would only wait behind this one.
         long patience = Math.max(Durations.nanos(session.options().renewalPeriod()), remainingNanos());
+        LeaseStart sent = session.leaseStart();
         return session.send(command, Duration.ofNanos(patience)).thenApply(answer -> {
             if (answer instanceof LockReply.Held held) {
-                extended(session.safe(held.deadline()));
+                extended(session.safe(sent, held.clusterNanos(), held.deadline()));
                 return remainingNanos() > 0;
             }
             if (answer instanceof LockReply.Refused refused && refused.code() == ErrorCode.NOT_HELD) {

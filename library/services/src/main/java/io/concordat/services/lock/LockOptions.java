@@ -1,5 +1,6 @@
 package io.concordat.services.lock;
 
+import io.concordat.protocol.ClusterTime;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -12,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  * @param retryDelay before each of them
  * @param timeout for each command, except an acquisition with a positive timeout of its own. One without a timeout
  *     waits longer if a quorum accepts connections
- * @param drift by how much this machine's monotonic clock and a leader's may differ, as a fraction; leases are taken to
- *     be shorter by it
+ * @param drift by how much this machine's clock may be slower than a leader's, as a fraction; leases are taken to be
+ *     shorter by it. The default of 0.17 covers two hosts that NTP slews in opposite directions
  */
 public record LockOptions(
         Duration ttl, Duration renewalPeriod, int retryCount, Duration retryDelay, Duration timeout, double drift) {
@@ -37,7 +38,7 @@ public record LockOptions(
 
     /** Renews three times within {@code ttl}. */
     public static LockOptions ofTtl(Duration ttl) {
-        return new LockOptions(ttl, ttl.dividedBy(3), 5, Duration.ofMillis(200), Duration.ofSeconds(5), 0.01);
+        return new LockOptions(ttl, ttl.dividedBy(3), 5, Duration.ofMillis(200), Duration.ofSeconds(5), ClusterTime.LEASE_MARGIN);
     }
 
     public LockOptions withRenewal(Duration period, int count, Duration delay) {

@@ -13,6 +13,7 @@ import io.concordat.client.internal.session.SessionListener;
 import io.concordat.error.ErrorCode;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Suspensions;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.Services;
 import io.concordat.services.lock.LockMessages.LockCommand;
@@ -28,7 +29,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The session of a lock client with its leases and waiting acquisitions. Thread-safe. */
@@ -41,10 +41,13 @@ final class LockSession implements SessionListener, Waiting {
     /** How long listeners may take to stop their work before a lost lock is handed on. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
+    /** Timers stand still during a suspension, so the end of one is only noticed by looking at the clock. */
+    private static final Duration CLOCK_CHECK = Duration.ofMillis(100);
+
     private final ServiceContext context;
     private final Clock clock;
     private final LockOptions options;
-    private final ClusterTimeEstimate time;
+    private final Suspensions suspensions;
     private final Map<Holding, HoldLease> leases = new LinkedHashMap<>();
     private final Map<Long, Consumer<LockEvent>> waiting = new LinkedHashMap<>();
     /** Events that came before the reply with their ticket. */
@@ -57,6 +60,7 @@ final class LockSession implements SessionListener, Waiting {
     /** The local time until which the session certainly lasts. */
     private long lastsUntil = Long.MIN_VALUE;
 
+    private boolean checksClock;
     private volatile boolean ended;
     private volatile boolean refused;
 
@@ -66,7 +70,7 @@ final class LockSession implements SessionListener, Waiting {
         this.context = ServiceContext.of(cluster);
         this.clock = cluster.runtime().clock();
         this.options = options;
-        this.time = new ClusterTimeEstimate(options.drift());
+        this.suspensions = new Suspensions(clock);
         this.session = context.startSession(options.session(), this);
     }
 
@@ -111,8 +115,14 @@ final class LockSession implements SessionListener, Waiting {
         return options.inSession(session.timeToLive());
     }
 
+    /** The local time of leases, which includes suspensions. */
     long now() {
-        return clock.monotonicNanos();
+        return suspensions.leaseNanos(clock);
+    }
+
+    /** Call it before sending the command that brings the lease. */
+    LeaseStart leaseStart() {
+        return new LeaseStart(now(), options.drift(), context.surplusFromNow());
     }
 
     Loop.Timer after(Duration delay, Runnable task) {
@@ -130,19 +140,16 @@ final class LockSession implements SessionListener, Waiting {
 
     /** {@code inOutage}: as in {@link ServiceContext#submit}. Cancelling drops a command that is not sent yet. */
     CompletableFuture<LockReply> send(LockCommand command, Duration timeout, Duration inOutage) {
-        long sent = now();
-        LongSupplier surplus = context.surplusFromNow();
+        LeaseStart sent = leaseStart();
         Function<Bytes, CompletableFuture<Outcome>> submit = bytes -> command instanceof LockCommand.Renew
                 ? context.submitRenewal(session, bytes, timeout)
                 : context.submit(session, bytes, timeout, inOutage);
         ServiceLink way = ServiceLink.of(submit, submit).service(LockMessages.SERVICE);
         return Futures.map(way.submit(LockMessages.encode(command, Bytes.EMPTY)), outcome -> {
             LockReply reply = read(outcome, LockMessages::decodeReply, ErrorCode.TIMEOUT);
-            long early = surplus.getAsLong();
+            long until = sent.plus(session.timeToLive().toNanos());
             synchronized (this) {
-                time.sample(sent, reply.clusterNanos(), early);
-                lastsUntil = Math.max(
-                        lastsUntil, sent + time.shortened(session.timeToLive().toNanos(), early));
+                lastsUntil = Math.max(lastsUntil, until);
             }
             return reply;
         });
@@ -168,10 +175,10 @@ final class LockSession implements SessionListener, Waiting {
         throw new LockFailedException(unknown, "the outcome is unknown: " + ((Outcome.Unknown) outcome).message());
     }
 
-    /** The local time until which no other owner can get a lock whose hold has this deadline. */
-    long safe(long deadline) {
+    /** The local time until which no other owner can get a lock that had this deadline at {@code clusterNanos}. */
+    long safe(LeaseStart start, long clusterNanos, long deadline) {
+        long own = deadline == Long.MAX_VALUE ? Long.MAX_VALUE : start.plus(deadline - clusterNanos);
         synchronized (this) {
-            long own = deadline == Long.MAX_VALUE ? Long.MAX_VALUE : time.before(deadline);
             return Math.min(own, lastsUntil);
         }
     }
@@ -189,7 +196,29 @@ final class LockSession implements SessionListener, Waiting {
         }
         HoldLease fresh = new HoldLease(this, name, owner, fence);
         leases.put(key, fresh);
+        if (!checksClock) {
+            checksClock = true;
+            checkClockLater(suspensions.lostNanos());
+        }
         return fresh;
+    }
+
+    private void checkClockLater(long lostBefore) {
+        after(CLOCK_CHECK, () -> checkClock(lostBefore));
+    }
+
+    private void checkClock(long lostBefore) {
+        long unusedNow = now();
+        long lost = suspensions.lostNanos();
+        List<HoldLease> shortened;
+        synchronized (this) {
+            shortened = lost == lostBefore ? List.of() : List.copyOf(leases.values());
+            checksClock = !leases.isEmpty();
+            if (checksClock) {
+                checkClockLater(lost);
+            }
+        }
+        shortened.forEach(HoldLease::shortened);
     }
 
     synchronized void remove(HoldLease lease) {

@@ -4,6 +4,7 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.error.ErrorCode;
+import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.TestMachine;
 import io.concordat.services.internal.legacy.SecondRevisionLimiter;
@@ -100,10 +101,12 @@ final class LimiterWorld {
     }
 
     /** One process. As in a session, its commands are executed in order, and possibly after their timeout. */
-    final class Client {
+    final class Client implements Clock {
         boolean cutOff;
         boolean losesAnswers;
         boolean dead;
+        /** For how long its host has been suspended. */
+        long lostNanos;
         /** Stands for the checks of the engine. It returns null for a command that may be executed. */
         Function<Bytes, @Nullable ErrorCode> refusal = command -> null;
 
@@ -115,8 +118,18 @@ final class LimiterWorld {
         private Client(long oneWay) {
             this.oneWay = oneWay;
             Bytes holder = new ByteWriter(16).u64(0).u64(++clients).toBytes();
-            decider = new Decider(ServiceLink.of(this::submit, this::submit), "", holder, () -> now, this::wake);
+            decider = new Decider(ServiceLink.of(this::submit, this::submit), "", holder, this, this::wake);
             tick();
+        }
+
+        @Override
+        public long monotonicNanos() {
+            return now - lostNanos;
+        }
+
+        @Override
+        public long wallMillis() {
+            return now / MILLI;
         }
 
         private void tick() {

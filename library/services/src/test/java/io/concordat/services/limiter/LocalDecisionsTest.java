@@ -67,6 +67,21 @@ class LocalDecisionsTest {
     }
 
     @Test
+    void aReservationEndsDuringASuspension() {
+        LimiterWorld world = new LimiterWorld(3, DAILY);
+        Client client = world.client(MILLI);
+        calls(world, client, 100, MILLI, 1);
+        client.cutOff = true;
+        assertThat(client.call(1).verdict).isEqualTo(Verdict.ADMITTED);
+
+        client.dead = true;
+        world.runUntil(world.now + 8 * SECOND);
+        client.lostNanos = 8 * SECOND;
+
+        assertThat(client.call(1).verdict).isNotEqualTo(Verdict.ADMITTED);
+    }
+
+    @Test
     void aLoweredLimitHoldsOnceTheReservationIsRenewed() {
         LimiterWorld world = new LimiterWorld(3, RateLimit.of(1_000_000, Duration.ofHours(1)));
         Client client = world.client(MILLI);
@@ -154,11 +169,11 @@ class LocalDecisionsTest {
         Client client = world.client(MILLI);
         calls(world, client, 1, MILLI, 1);
         client.cutOff = true;
-        world.runUntil(1_400 * MILLI);
+        world.runUntil(1_200 * MILLI);
         assertThat(client.call(1).verdict).isEqualTo(Verdict.ADMITTED);
-        world.runUntil(1_500 * MILLI);
+        world.runUntil(1_260 * MILLI);
         assertThat(client.call(1).verdict)
-                .as("cluster time may have reached two seconds")
+                .as("with slewed clocks, cluster time may have reached two seconds")
                 .isNotEqualTo(Verdict.ADMITTED);
     }
 

@@ -55,6 +55,7 @@ import io.concordat.protocol.Protocol.Effects;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.protocol.internal.GroupAccounts;
 import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.internal.Suspensions;
 import io.concordat.text.internal.Logs;
 import io.concordat.transport.Transport;
 import io.concordat.transport.wire.ClientWire.StatusReply;
@@ -83,6 +84,7 @@ public final class Replica extends ReplicaLoop {
     public final Applier applier;
     private final Listener listener;
     private final Clock clock;
+    private final Suspensions suspensions;
     private final GroupAccounts accounts;
     private final Protocol protocol;
     private final Effects effects = new Effects();
@@ -158,6 +160,7 @@ public final class Replica extends ReplicaLoop {
         NodePeers members = parts.node.peers;
         this.listener = listener;
         this.clock = epoch.clock();
+        this.suspensions = new Suspensions(clock);
         this.accounts = new GroupAccounts(peer -> members.peer(peer).account);
         this.protocol = ProtocolWiring.start(epoch, crypto, incarnations.incarnation(), start, accounts);
         this.dates = new DateWatch(epoch, health.conditions, epoch.newClock(parts.node.clock));
@@ -575,7 +578,11 @@ public final class Replica extends ReplicaLoop {
 
     @Override
     public long step(Event event) {
-        now = Math.max(now, clock.monotonicNanos());
+        long lostBefore = suspensions.lostNanos();
+        now = Math.max(now, suspensions.leaseNanos(clock) - suspensions.lostNanos());
+        if (suspensions.lostNanos() > lostBefore) {
+            protocol.suspended(suspensions.lostNanos() - lostBefore);
+        }
         if (quiescence.beforeStep(now, event instanceof Event.Tick)) {
             absent.keepLog(protocol, listener.neededAfter());
             refreshStatus();

@@ -6,6 +6,8 @@ import io.concordat.bytes.Bytes;
 import io.concordat.client.internal.Futures;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.internal.Setback;
+import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.internal.Suspensions;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.internal.NameLimit;
 import io.concordat.services.limiter.LimiterMessages.LimiterReply;
@@ -48,13 +50,15 @@ public final class Decider {
      * Starts nothing.
      *
      * @param holder random, and different for each decider
+     * @param host its suspensions count as time, because reservations end meanwhile
      * @param wake is called when {@link #step} has work; it must not block
      */
-    public Decider(ServiceLink link, String prefix, Bytes holder, LongSupplier clock, Runnable wake) {
+    public Decider(ServiceLink link, String prefix, Bytes holder, Clock host, Runnable wake) {
+        Suspensions suspensions = new Suspensions(host);
+        this.clock = () -> suspensions.leaseNanos(host);
         this.link = new WatchedLink(link, clock);
         this.nameLimit = () -> NameLimit.of(link);
         this.prefix = prefix;
-        this.clock = clock;
         this.renewer = new Renewer(this.link, holder, clock, wake, nameLimit);
         this.swept = clock.getAsLong();
         this.newNameAt = swept;

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * flight at a time. Thread-safe; spending takes no lock.
  *
  * <p>A reservation ends by cluster time. The client stops using it earlier: it measures from before the request was
- * sent, allows for a clock that is 1 % slow, and subtracts the time that a Byzantine primary could gain.
+ * sent, allows for clocks that are slewed, and subtracts the time that a Byzantine primary could gain.
  */
 final class LocalTokens {
     static final long TTL_NANOS = TimeUnit.SECONDS.toNanos(2);
-    static final long USABLE_NANOS = TTL_NANOS / 100 * 98 - ClusterTime.SURPLUS_NANOS;
+    static final long USABLE_NANOS = (long) ((TTL_NANOS - ClusterTime.SURPLUS_NANOS) * (1 - ClusterTime.LEASE_MARGIN));
     static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long MAX_ROUND_NANOS = TTL_NANOS / 4;

@@ -223,8 +223,7 @@ public final class SimulatedClient {
                 new SimulatedRuntime(cluster.time, next, clock, random.split()),
                 task -> cluster.time.after(1 + random.nextLong(20_000), next, Activity.WORKLOAD, task));
         if (cluster.services && hasOwnKey) {
-            services = new SimulatedServiceClient(
-                    client, next.toString(), cluster.plan.faults.contains(FaultKind.CLOCK_DRIFT), invariants.locks);
+            services = new SimulatedServiceClient(client, next.toString(), invariants.locks);
             limiter = cluster.plan.limiter ? new SimulatedLimiterClient(client, invariants.rates) : null;
         }
         staleReader = cluster.plan.staleReads ? new StaleReader(cluster, group, client, random) : null;
@@ -257,6 +256,15 @@ public final class SimulatedClient {
     public void pause(long nanos) {
         pausedUntil = Math.max(pausedUntil, cluster.time.now() + nanos);
         incarnation.freezeUntil(cluster.time.now() + nanos);
+    }
+
+    public void suspend(long nanos) {
+        clock.suspend(incarnation, nanos);
+        pause(nanos);
+    }
+
+    public NodeClock clock() {
+        return clock;
     }
 
     /** Tasks that a pause has delayed run at this time, also after the end of the faults. */
@@ -308,6 +316,7 @@ public final class SimulatedClient {
         quiet = true;
         cluster.network.reads(machine, true);
         incarnation.thaw();
+        clock.resume();
         start();
     }
 
@@ -498,10 +507,11 @@ public final class SimulatedClient {
         invariants.clients.asks(query);
         long begun = begin();
         long sentAt = cluster.time.now();
+        long onOwnClock = clock.monotonicNanos();
         query(query, node, Duration.ofNanos(timeoutNanos)).whenComplete((outcome, failure) -> {
             finish(() -> "query " + query, sentAt, outcome);
             if (!cluster.decisions.newest().hasRemoved(group)) {
-                invariants.clients.readEnded(outcome, cluster.time.now() - sentAt, timeoutNanos);
+                invariants.clients.readEnded(outcome, clock.monotonicNanos() - onOwnClock, timeoutNanos);
             }
             if (outcome instanceof Outcome.Reply reply) {
                 answered(query, begun, reply.bytes());

@@ -68,7 +68,7 @@ public final class SimulatedLimiterClient {
                 new ByteWriter(16).u64(random.nextLong()).u64(random.nextLong()).toBytes();
         this.reportedName = REPORTED.name() + holder.toHex();
         this.remote = new LimiterClient(link);
-        this.local = new Decider(link, "", holder, clock::monotonicNanos, () -> {});
+        this.local = new Decider(link, "", holder, clock, () -> {});
     }
 
     private CompletableFuture<Outcome> submit(Bytes command) {

@@ -32,8 +32,6 @@ public final class SimulatedServiceClient {
 
     private static final long MILLI = 1_000_000;
     private static final int MAX_HOLDS = 2;
-    /** Simulated clocks drift by up to 5 %, and replicas allow for 1/128. */
-    private static final double DRIFT = 0.06;
 
     private final String name;
     private final LockHolders holders;
@@ -44,8 +42,7 @@ public final class SimulatedServiceClient {
     private CompletableFuture<HeldLock> waiting = CompletableFuture.failedFuture(new CancellationException());
     private long nextAt;
 
-    /** @param drifting whether the clocks of nodes may drift by more than a lock client assumes by default */
-    public SimulatedServiceClient(ClientCore client, String name, boolean drifting, LockHolders holders) {
+    public SimulatedServiceClient(ClientCore client, String name, LockHolders holders) {
         this.name = name;
         this.holders = holders;
         this.clock = client.runtime().clock();
@@ -53,16 +50,7 @@ public final class SimulatedServiceClient {
         this.nextAt = clock.monotonicNanos();
         Duration ttl = Duration.ofMillis(random.between(1_000, 4_000));
         Duration timeout = Duration.ofMillis(random.between(200, 2_000));
-        LockOptions usual = LockOptions.ofTtl(ttl);
-        this.locks = new LockClient(
-                client,
-                new LockOptions(
-                        ttl,
-                        usual.renewalPeriod(),
-                        usual.retryCount(),
-                        usual.retryDelay(),
-                        timeout,
-                        drifting ? DRIFT : usual.drift()));
+        this.locks = new LockClient(client, LockOptions.ofTtl(ttl).withTimeout(timeout));
     }
 
     /** Called often. A program that is {@code idle} releases its locks and sends nothing else. */

@@ -14,6 +14,7 @@ import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.plan.SeededSettings;
 import io.concordat.simulation.internal.plan.Stops;
 import io.concordat.simulation.internal.time.Incarnation;
+import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;
 import io.concordat.simulation.internal.time.VirtualTime.Activity;
 import io.concordat.simulation.internal.world.FaultCounts;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class FaultInjector {
     private static final long MILLI = FaultContext.MILLI;
     private static final long[] PACES = {150, 500, 1_000, 2_500};
+    private static final long CHRONY_SLEW_PPM = 83_333;
 
     private final FaultContext context;
     private final SimulatedCluster cluster;
@@ -160,8 +163,9 @@ public final class FaultInjector {
             case POWERCUT -> context.crash(kind, context.chooseNode(), true);
             case CRASH_MID_STEP -> crashMidStep(kind, context.chooseNode(), false);
             case POWERCUT_MID_STEP -> crashMidStep(kind, context.chooseNode(), true);
-            case POWERCUT_ALL, PAUSE_ALL, RESTART_STORM, PAUSE, LATE_TIMERS, CLOCK_JUMP, CLOCK_DRIFT ->
+            case POWERCUT_ALL, PAUSE_ALL, RESTART_STORM, PAUSE, SUSPEND, LATE_TIMERS, CLOCK_JUMP, CLOCK_DRIFT ->
                 process(kind, context.chooseNode());
+            case CLOCK_SLEW -> slewClocks(kind);
             case DROP, DUPLICATE, REORDER, DELAY, SLOW_LINK, PARTITION, RING, BRIDGE, ONE_WAY, RESET, CORRUPT_FRAME ->
                 network.inject(kind);
             case SLOW_DISK,
@@ -176,7 +180,7 @@ public final class FaultInjector {
                     ROLLBACK -> storage.inject(kind);
             case HANDOVER -> transferLeadership(kind);
             case UPGRADE -> upgrade(kind);
-            case CLIENT_CRASH, CLIENT_PAUSE, CLIENT_FLOOD, SLOW_READER -> client(kind);
+            case CLIENT_CRASH, CLIENT_PAUSE, CLIENT_SUSPEND, CLIENT_FLOOD, SLOW_READER -> client(kind);
         };
     }
 
@@ -191,7 +195,7 @@ public final class FaultInjector {
 
     private boolean process(FaultKind kind, SimulatedNode node) {
         int restarts = kind == FaultKind.RESTART_STORM ? random.below(6) + 3 : 0;
-        if ((kind == FaultKind.RESTART_STORM || kind == FaultKind.PAUSE) && !node.up()) {
+        if ((kind == FaultKind.RESTART_STORM || kind == FaultKind.PAUSE || kind == FaultKind.SUSPEND) && !node.up()) {
             return false;
         }
         if (kind == FaultKind.POWERCUT_ALL || kind == FaultKind.PAUSE_ALL) {
@@ -210,6 +214,8 @@ public final class FaultInjector {
                 long longest = random.chance(0.5) ? 400 : 4_000;
                 node.incarnation().freezeUntil(cluster.time.now() + random.between(20, longest) * MILLI);
             }
+            case SUSPEND ->
+                node.clock.suspend(node.incarnation(), random.between(20, random.chance(0.5) ? 400 : 4_000) * MILLI);
             case PAUSE_ALL -> pauseAll(random.between(100, 10_000) * MILLI);
             case LATE_TIMERS -> {
                 node.clock.late(cluster.plan.lateNanos + random.between(20, 400) * MILLI);
@@ -230,6 +236,21 @@ public final class FaultInjector {
             default -> throw new IllegalArgumentException(kind + " is not a fault of a process");
         }
         return true;
+    }
+
+    private boolean slewClocks(FaultKind kind) {
+        context.count(kind);
+        Stream.concat(cluster.nodes.stream().map(node -> node.clock), clients.stream().map(SimulatedClient::clock))
+                .filter(clock -> !clock.slews() && random.chance(0.7))
+                .forEach(this::slew);
+        return true;
+    }
+
+    /** A clock that slewing has moved is slewed back, so that it stays within a second of the right time. */
+    private void slew(NodeClock clock) {
+        boolean fast = clock.slewedNanos() == 0 ? random.chance(0.5) : clock.slewedNanos() < 0;
+        clock.slew(fast ? CHRONY_SLEW_PPM : -CHRONY_SLEW_PPM);
+        context.later(1_000, 8_000, () -> clock.slew(0));
     }
 
     private void jumpClock(SimulatedNode node) {
@@ -354,11 +375,12 @@ public final class FaultInjector {
         context.count(kind);
         // The last client must be served: it never floods the cluster and always reads.
         int unfair = Math.max(1, clients.size() - 1);
-        boolean any = kind == FaultKind.CLIENT_CRASH || kind == FaultKind.CLIENT_PAUSE;
+        boolean any = kind == FaultKind.CLIENT_CRASH || kind == FaultKind.CLIENT_PAUSE || kind == FaultKind.CLIENT_SUSPEND;
         SimulatedClient client = clients.get(random.below(any ? clients.size() : unfair));
         switch (kind) {
             case CLIENT_CRASH -> client.crash(random.between(1, 1_000) * MILLI);
             case CLIENT_PAUSE -> client.pause(random.between(50, 20_000) * MILLI);
+            case CLIENT_SUSPEND -> client.suspend(random.between(50, 8_000) * MILLI);
             case CLIENT_FLOOD -> client.flood(random.below(8) + 1, random.below(60) + 1);
             case SLOW_READER -> client.stopReading(random.between(100, 5_000) * MILLI);
             default -> throw new IllegalArgumentException(kind + " is not a fault of a client");
@@ -373,9 +395,11 @@ public final class FaultInjector {
             changes.end();
         }
         network.healAll();
+        clients.forEach(client -> client.clock().slew(0));
         for (SimulatedNode node : cluster.nodes) {
             node.cpu().ifPresent(MachineCpu::heal);
             node.clock.drift(0);
+            node.clock.slew(0);
             node.clock.setWall(cluster.dateMillis());
             node.clock.late(cluster.plan.lateNanos);
             node.incarnation().disarm();

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What must hold whenever a replica executes a batch, a command or a timer. */
 public final class ExecutionInvariants {
-    /** Simulated clocks drift by up to 5 %, and replicas allow for 1/128. */
-    private static final double PACE = 1.06;
+    /** Simulated clocks are slewed by up to 1/12, and replicas allow for 1/128. */
+    private static final double PACE = 1.092;
 
     private static final int MAX_REPEATS = 25;
 

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  */
 public final class RateAdmissions {
     /** Limits count in cluster time, which may run so much faster than real time. */
-    private static final double PACE = 1.06;
+    private static final double PACE = 1.092;
 
     /** It may also jump ahead: between two decisions, and while a client holds reserved tokens. */
     private static final long AHEAD_NANOS = 2 * ClusterTime.SURPLUS_NANOS;

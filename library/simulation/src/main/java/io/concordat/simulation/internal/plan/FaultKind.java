@@ -18,12 +18,16 @@ public enum FaultKind {
     RESTART_STORM,
     /** A process is frozen. Later it continues with everything that has arrived meanwhile. */
     PAUSE,
-    /** All replicas are frozen at the same time, as when their host is suspended. */
+    /** All replicas are frozen at the same time. Their clocks run on. */
     PAUSE_ALL,
     /** All timers of a process expire late, as in a container that gets little processor time. */
     LATE_TIMERS,
     CLOCK_JUMP,
     CLOCK_DRIFT,
+    /** NTP slews both clocks of some members and clients as fast as chrony does, in either direction. */
+    CLOCK_SLEW,
+    /** As {@link #PAUSE}, but the monotonic clock and the timers stand still, while the wall clock runs on. */
+    SUSPEND,
     /** An operator transfers the leadership. */
     HANDOVER,
     /**
@@ -61,6 +65,8 @@ public enum FaultKind {
     ROLLBACK,
     CLIENT_CRASH,
     CLIENT_PAUSE,
+    /** As {@link #SUSPEND}, for a client. */
+    CLIENT_SUSPEND,
     /** A client sends as much as it can, in many sessions at once. */
     CLIENT_FLOOD,
     /** A client continues to send and does not read the replies. */

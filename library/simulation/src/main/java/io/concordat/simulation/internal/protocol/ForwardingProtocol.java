@@ -96,6 +96,11 @@ public abstract class ForwardingProtocol implements Protocol {
     }
 
     @Override
+    public void suspended(long nanos) {
+        delegate().suspended(nanos);
+    }
+
+    @Override
     public void announceCommit() {
         delegate().announceCommit();
     }

@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Timer;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /** The threads of one incarnation, as tasks of the schedule. Hand-offs take a short time, and sometimes a long one. */
@@ -32,6 +31,7 @@ public final class SimulatedRuntime implements HostRuntime {
         this.clock = clock;
         this.random = random.split();
         this.jitter = random.split();
+        clock.resume();
     }
 
     @Override
@@ -143,25 +143,50 @@ public final class SimulatedRuntime implements HostRuntime {
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
             incarnation.effect();
-            long delay = clock.virtualDelay(Math.max(0, delayNanos)) + clock.lateNanos + handOff();
-            AtomicBoolean cancelled = new AtomicBoolean();
-            Timer expiry = time.after(
-                    delay,
-                    incarnation,
-                    Activity.TIMER,
-                    () -> thread.execute(() -> {
-                        if (!cancelled.get()) {
-                            task.run();
-                        }
-                    }));
-            return () -> {
-                cancelled.set(true);
-                expiry.cancel();
-            };
+            Countdown timer = new Countdown(thread, task, clock.monotonicNanos() + Math.max(0, delayNanos));
+            timer.waitFor(clock.virtualDelay(Math.max(0, delayNanos)) + clock.lateNanos + handOff());
+            return timer;
         }
     }
 
-    /** The two clocks of a machine: a monotonic one that may drift, and a wall clock that can be set. */
+    /** A timer, which stands still while its machine is suspended. */
+    private final class Countdown implements Loop.Timer {
+        private final Executor thread;
+        private final Runnable task;
+        private final long due;
+        private Loop.Timer expiry = () -> {};
+        private boolean cancelled;
+
+        Countdown(Executor thread, Runnable task, long due) {
+            this.thread = thread;
+            this.task = task;
+            this.due = due;
+        }
+
+        void waitFor(long delay) {
+            int before = clock.disturbances;
+            expiry = time.after(delay, incarnation, Activity.TIMER, () -> {
+                long left = due - clock.monotonicNanos();
+                if (clock.disturbances != before && left > 0) {
+                    waitFor(clock.virtualDelay(left));
+                    return;
+                }
+                thread.execute(() -> {
+                    if (!cancelled) {
+                        task.run();
+                    }
+                });
+            });
+        }
+
+        @Override
+        public void cancel() {
+            cancelled = true;
+            expiry.cancel();
+        }
+    }
+
+    /** The two clocks of a machine: a monotonic one that may drift or stand still, and a wall clock that can be set. */
     public static final class NodeClock implements Clock {
         public static final long FIRST_DATE_MILLIS = 1_760_000_000_000L;
 
@@ -169,7 +194,16 @@ public final class SimulatedRuntime implements HostRuntime {
 
         private final VirtualTime time;
         private long driftPpm;
+        private long slewPpm;
+        /** What slewing had added to the wall clock at {@code slewedAt}. */
+        private long slewedNanos;
+
+        private long slewedAt;
+        /** Counts suspensions and slews, which change when the pending timers are due. */
+        private int disturbances;
+        /** In the future while the machine is suspended. */
         private long anchorVirtual;
+
         private long anchorLocal;
         private long wallOffsetMillis;
         private long lateNanos;
@@ -183,20 +217,58 @@ public final class SimulatedRuntime implements HostRuntime {
 
         @Override
         public long monotonicNanos() {
-            long passed = time.now() - anchorVirtual;
-            return anchorLocal + passed + Math.floorDiv(passed * driftPpm, MILLION);
+            long passed = Math.max(0, time.now() - anchorVirtual);
+            return anchorLocal + passed + Math.floorDiv(passed * ratePpm(), MILLION);
         }
 
         @Override
         public long wallMillis() {
-            return FIRST_DATE_MILLIS + time.now() / MILLION + wallOffsetMillis;
+            return FIRST_DATE_MILLIS + (time.now() + slewedNanos()) / MILLION + wallOffsetMillis;
         }
 
         /** From now on the monotonic clock runs {@code ppm} parts per million fast. */
         public void drift(long ppm) {
-            anchorLocal = monotonicNanos();
-            anchorVirtual = time.now();
+            anchor(time.now());
             driftPpm = ppm;
+        }
+
+        /** From now on both clocks run {@code ppm} parts per million fast, in place of the drift; 0 ends that. */
+        public void slew(long ppm) {
+            anchor(time.now());
+            slewedNanos = slewedNanos();
+            slewedAt = time.now();
+            disturbances++;
+            slewPpm = ppm;
+        }
+
+        public boolean slews() {
+            return slewPpm != 0;
+        }
+
+        /** How far slewing has moved the wall clock. */
+        public long slewedNanos() {
+            return slewedNanos + Math.floorDiv((time.now() - slewedAt) * slewPpm, MILLION);
+        }
+
+        /** Stops the monotonic clock and {@code process}, which runs on this machine. */
+        public void suspend(Incarnation process, long nanos) {
+            disturbances++;
+            anchor(time.now() + nanos);
+            process.freezeUntil(anchorVirtual);
+        }
+
+        /** Ends a suspension early, as the start of a process does. */
+        public void resume() {
+            anchorVirtual = Math.min(anchorVirtual, time.now());
+        }
+
+        private void anchor(long runsFrom) {
+            anchorLocal = monotonicNanos();
+            anchorVirtual = Math.max(anchorVirtual, runsFrom);
+        }
+
+        private long ratePpm() {
+            return slews() ? slewPpm : driftPpm;
         }
 
         /** From now on each timer expires so much later than it should. */
@@ -215,10 +287,11 @@ public final class SimulatedRuntime implements HostRuntime {
 
         /** Virtual nanoseconds until this clock has advanced by {@code localNanos}, never fewer. */
         long virtualDelay(long localNanos) {
-            if (driftPpm == 0) {
+            long ppm = ratePpm();
+            if (ppm == 0) {
                 return localNanos;
             }
-            return localNanos - Math.floorDiv(localNanos * driftPpm, MILLION + driftPpm) + 1;
+            return localNanos - Math.floorDiv(localNanos * ppm, MILLION + ppm) + 1;
         }
     }
 }
