@@ -55,7 +55,23 @@ for attempt in first second; do
   signal_programs TERM 1 2 3
 done
 
+# waits PHASE: the members find the traces of another log, and then are stopped
+waits() {
+  start "$1"
+  for node in 1 2 3; do
+    until grep -q 'group main: this replica lost its disk state' "$STATE/$1-$node.log" &&
+      ! grep -qs unconfirmed "$C/node-$node/data/snapshots/1/other-log"; do
+      all_run || exit 1
+      sleep 0.2
+    done
+  done
+  signal_programs TERM 1 2 3
+}
+accept_logs() { for home in "$C"/node-?; do "$CONCORDAT" node "$home" --accept-moved >&2 || exit 1; done; }
+
 swap beneath old
+waits unconfirmed
+accept_logs
 for run in 1 2; do
   serve "old$run" "fill:astray$run:100"
   for node in 1 2 3; do expect "member $node warns of the old copy" grep -q 'other-log' "$STATE/old$run-$node.log"; done
@@ -67,6 +83,8 @@ done
 # The steps of docs/use/durable-state.md.
 swap old right
 for home in "$C" "$C"/node-?; do "$CONCORDAT" discard epochs "$home" >&2 || exit 1; done
+waits returned-logs
+accept_logs
 serve right check:early:10 "check:entries:$ENTRIES" "$LATER" note:forgotten
 LOST=$(result 1 | json lost)
 expect "every acknowledged entry is there" test "$LOST" = 0

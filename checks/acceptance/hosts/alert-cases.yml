@@ -115,7 +115,7 @@ tests:
         eval_time: 3m
         exp_alerts:
           - exp_labels: {job: concordat, node: "1", group: main, condition: other-log, severity: warning}
-            exp_annotations: {summary: "Node 1 serves, but reports other-log in group main. Read its log."}
+            exp_annotations: {summary: "Node 1 reports other-log in group main. Read its log."}
   # Node 4 is a learner: it is neither missed while it is behind, nor a spare while it is ready.
   - interval: 1m
     input_series:

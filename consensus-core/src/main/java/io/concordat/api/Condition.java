@@ -48,7 +48,8 @@ public record Condition(String group, String code, String message) {
 
     /**
      * A warning: the durable store has checkpoints that another data directory has written, so this one may be an
-     * older copy. The member keeps them until an operator gives them up.
+     * older copy. The member keeps them until an operator gives them up. Until then, or until the other members have
+     * confirmed its log, it also reports {@link #RECOVERY}.
      */
     public static final String OTHER_LOG = "other-log";
 

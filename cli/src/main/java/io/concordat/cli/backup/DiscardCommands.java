@@ -7,6 +7,7 @@ import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.NodeFile;
+import io.concordat.node.internal.directory.CopiedLogs;
 import io.concordat.node.internal.directory.Leftovers;
 import io.concordat.node.internal.founding.FounderDirectory;
 import io.concordat.node.internal.json.Json;
@@ -49,15 +50,24 @@ public final class DiscardCommands {
     @Command(
             name = "other-log",
             description = "Give up what a stopped member keeps for another data directory. That is its checkpoints,"
-                    + " which go with the next snapshot, and the stores of groups that this log does not have.")
+                    + " which go with the next snapshot, and the stores of groups that this log does not have. The"
+                    + " member then serves without waiting for the others to confirm its log.")
     void otherLog(@Mixin Target target, @Mixin Consent consent) throws Exception {
         Leftovers member = new Leftovers(target.home);
+        List<Path> files;
         try (AutoCloseable unused = member.lock()) {
-            delete(
-                    member.ofOtherLog(),
+            files = member.ofOtherLog();
+            requireConsent(
+                    files,
                     "The other log can never be started again. If this data/ is an older copy, the newer data is lost",
-                    target,
                     consent);
+        }
+        // The list goes last, so that an interrupted command can be repeated.
+        if (member.listsOtherLog()) {
+            CopiedLogs.accept(target.home);
+        }
+        try (AutoCloseable unused = member.lock()) {
+            delete(files, target);
         }
     }
 
@@ -151,12 +161,20 @@ public final class DiscardCommands {
     }
 
     private static void delete(List<Path> files, String loss, Target target, Consent consent) throws IOException {
+        requireConsent(files, loss, consent);
+        delete(files, target);
+    }
+
+    private static void requireConsent(List<Path> files, String loss, Consent consent) throws IOException {
         if (!files.isEmpty()
                 && !consent.yes
                 && !Confirmation.given("WARNING: " + loss + ". This deletes:\n" + lines("  ", files))) {
             throw CommandFailed.usage(
                     "the deletion was not confirmed, and nothing was changed. " + loss, "the answer yes, or --yes");
         }
+    }
+
+    private static void delete(List<Path> files, Target target) throws IOException {
         for (Path file : files) {
             DurableFiles.deleteTree(file);
             DurableFiles.sync(Objects.requireNonNull(file.toAbsolutePath().getParent()));

@@ -1,5 +1,6 @@
 package io.concordat.cli.cluster;
 
+import static io.concordat.cli.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +18,7 @@ import io.concordat.client.ClientException;
 import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -92,6 +94,9 @@ class DiscardTest {
         swap("real", "copy");
         assertThat(discard("other-log --yes").exits(2).err()).contains("ahead of data/");
         discardEpochs();
+        startUnconfirmed();
+        // Unlike `discard other-log`, this keeps what the real log needs. The member then runs as one of 0.15 did.
+        Ran.json("node", home.toString(), "--accept-moved").exits(0);
 
         try (Node node = start();
                 ConcordatAdmin admin = admin()) {
@@ -112,19 +117,52 @@ class DiscardTest {
         swap("copy", "real");
         discardEpochs();
         assertThat(home.resolve("epochs")).hasSameBinaryContentAs(data.resolve("epochs"));
-        try (Node node = start()) {
-            assertThat(List.of(append(node, "shop", "c"), append(node, "bank", "c")))
-                    .containsExactly("abc", "bc");
-        }
+        startUnconfirmed();
         assertThat(discard("other-log").exits(2).err()).contains("not confirmed");
         assertThat(stores.resolve("astray")).exists();
 
         discard("other-log --yes").exits(0);
         assertThat(stores.toFile().list()).containsExactlyInAnyOrder("shop", "bank");
         try (Node node = start()) {
-            assertThat(append(node, "shop", "d")).isEqualTo("abcd");
+            assertThat(List.of(append(node, "shop", "c"), append(node, "bank", "c")))
+                    .containsExactly("abc", "bc");
             assertThat(node.conditions().toString()).doesNotContain("other-log");
         }
+    }
+
+    @Test
+    void aGroupOfOneWithoutPortsServesFromItsCopyOnlyAfterTheOtherLogIsDiscarded() throws Exception {
+        home = root.resolve("alone");
+        data = home.resolve("data");
+        try (Node node = startAlone()) {
+            append(node, "shop", "a");
+        }
+        Files.move(data.resolve("stores"), root.resolve("volume"));
+        Files.createSymbolicLink(data.resolve("stores"), root.resolve("volume"));
+        copy(data, root.resolve("copy"));
+        try (Node node = startAlone()) {
+            append(node, "shop", "b");
+        }
+        swap("real", "copy");
+
+        for (int start = 0; start < 2; start++) {
+            try (Node node = startAlone()) {
+                eventually("it waits", () -> node.conditions().toString().contains("group shop: recovery"));
+                assertThat(node.conditions().toString()).contains("concordat discard other-log");
+            }
+        }
+
+        discard("other-log --yes").exits(0);
+        try (Node node = startAlone()) {
+            assertThat(append(node, "shop", "c")).isEqualTo("ac");
+        }
+    }
+
+    private Node startAlone() throws Exception {
+        return Concordat.node(home)
+                .raft("a=127.0.0.1:7400")
+                .host("shop", Concordat.onDisk(Text::new))
+                .start();
     }
 
     @Test
@@ -148,6 +186,27 @@ class DiscardTest {
         try (Node unused = start()) {
             assertThat(add()).hasToString("2");
         }
+    }
+
+    private void startUnconfirmed() throws Exception {
+        try (Node node = start()) {
+            eventually(
+                    "even the group without a store waits",
+                    () -> node.conditions().toString().contains("group main: recovery"));
+            awaitStoredLoss(data);
+        }
+    }
+
+    /** A member that is stopped before that finds the other log anew, even after {@code --accept-moved}. */
+    static void awaitStoredLoss(Path data) {
+        eventually("the loss is stored", () -> {
+            try {
+                return !Files.readString(data.resolve("snapshots/1/other-log"), StandardCharsets.ISO_8859_1)
+                        .contains("unconfirmed");
+            } catch (IOException e) {
+                throw new AssertionError(e);
+            }
+        });
     }
 
     private Object add() {

@@ -99,6 +99,10 @@ class GroupPurgeTest {
         for (Path file : Volume.list(newest)) {
             Files.copy(file, kept.resolve(file.getFileName()));
         }
+        launch();
+        DiscardTest.awaitStoredLoss(home.resolve("node-1/data"));
+        node.close();
+        Ran.json("node", home.resolve("node-1").toString(), "--accept-moved").exits(0);
         start();
 
         assertThat(operator("snapshot save --purge").err()).contains("node 1 keeps an older checkpoint", "another log");
@@ -163,6 +167,11 @@ class GroupPurgeTest {
     }
 
     private void start() {
+        launch();
+        eventually("it is ready", node::ready);
+    }
+
+    private void launch() {
         try {
             node = Concordat.node(home.resolve("node-1"))
                     .set("client.timeout", "60s")
@@ -172,7 +181,6 @@ class GroupPurgeTest {
         } catch (StartRefused e) {
             throw new AssertionError(e);
         }
-        eventually("it is ready", node::ready);
     }
 
     private Ran operator(String command) {

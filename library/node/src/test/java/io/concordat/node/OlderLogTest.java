@@ -7,9 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordat.Concordat;
 import io.concordat.api.Condition;
 import io.concordat.api.Node;
+import io.concordat.api.Outcome;
+import io.concordat.bytes.Bytes;
+import io.concordat.node.internal.launch.RunningNode;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.storage.internal.files.Volume;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -22,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members run on older copies of {@code data/}, beside their real stores. Then the manual's steps undo that. */
 @Tag("slow")
@@ -39,15 +45,51 @@ class OlderLogTest {
         cluster.close();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void copiesServeNothingAndTheRealLogsContinueAtOnce(String protocol) throws Exception {
+        found(protocol, protocol.equals("raft") ? List.of(1, 2, 3) : List.of(1, 2, 3, 4));
+        write();
+        stopAndCopy();
+        start();
+        long acknowledged = write();
+        swap("real", "copy");
+
+        startUnconfirmed();
+        startUnconfirmed();
+
+        swap("copy", "real");
+        start();
+        assertThat(conditions()).isEmpty();
+        assertThat(write()).isEqualTo(acknowledged + 1);
+    }
+
+    @Test
+    void theOthersConfirmTheLogOfOneMember() throws Exception {
+        found("raft", List.of(1, 2, 3));
+        stopAndCopy();
+        start();
+        long acknowledged = write();
+        members = List.of(1);
+        swap("real", "copy");
+
+        start();
+        assertThat(conditions()).containsExactly(Condition.OTHER_LOG);
+        assertThat(write()).isEqualTo(acknowledged + 1);
+        assertThat(readStale(cluster.running.get(1))).isInstanceOf(Outcome.Reply.class);
+    }
+
     @Test
     void theRealLogsContinueAfterCopiesHaveRunTwiceAndChangedTheCluster() throws Exception {
-        found(List.of(1, 2, 3));
+        found("raft", List.of(1, 2, 3));
         addKey("before");
         stopAndCopy();
         start();
         writeSnapshots();
         long acknowledged = write();
         swap("real", "copy");
+        startUnconfirmed();
+        acceptLogs();
 
         for (int run = 0; run < 2; run++) {
             start();
@@ -68,15 +110,14 @@ class OlderLogTest {
         for (int node : members) {
             Files.delete(cluster.home(node).resolve("epochs"));
         }
-        start();
-        assertThat(write()).isEqualTo(acknowledged + 1);
+        startUnconfirmed();
+        giveUpTheOtherLog(acknowledged);
         addKey("after");
-        giveUpTheOtherLog();
     }
 
     @Test
     void aCopyNoticesARunThatHasLeftNoCheckpoint() throws Exception {
-        found(List.of(1));
+        found("raft", List.of(1));
         writeSnapshots();
         stopAndCopy();
         start();
@@ -85,14 +126,46 @@ class OlderLogTest {
         asIfKilled();
         swap("real", "copy");
 
-        start();
-        assertThat(conditions()).containsExactly(Condition.OTHER_LOG);
-        writeSnapshots();
+        startUnconfirmed();
         swap("copy", "real");
 
         start();
         assertThat(write()).isEqualTo(acknowledged + 1);
-        giveUpTheOtherLog();
+    }
+
+    private void startUnconfirmed() throws Exception {
+        cluster.startAll();
+        for (Node node : cluster.running.values()) {
+            assertThat(readStale(node).toString()).contains("NOT_READY", "a-missing-or-older-log");
+            eventually("all groups wait", () -> node.conditions().stream()
+                    .filter(condition -> condition.code().equals(Condition.RECOVERY))
+                    .map(Condition::group)
+                    .toList()
+                    .containsAll(List.of("main", GROUP)));
+        }
+        assertThat(conditions()).hasSameSizeAs(members).containsOnly(Condition.OTHER_LOG);
+        eventually("the loss is stored", () -> members.stream().noneMatch(this::listsUnconfirmedLog));
+        stopAll();
+    }
+
+    private boolean listsUnconfirmedLog(int node) {
+        try {
+            return Files.readString(data(node).resolve("snapshots/1/other-log"), StandardCharsets.ISO_8859_1)
+                    .contains("unconfirmed");
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static Outcome readStale(Node node) {
+        return node.group(GROUP).queryStale(Bytes.EMPTY, 0).join();
+    }
+
+    /** The members then run with the warning, as those of release 0.15 did. */
+    private void acceptLogs() throws Exception {
+        for (int node : members) {
+            RunningNode.acceptMoved(cluster.home(node));
+        }
     }
 
     /** Removes what only an orderly stop writes. */
@@ -107,13 +180,14 @@ class OlderLogTest {
         Files.move(checkpoints.get(checkpoints.size() - 1), home.resolve("saved"));
     }
 
-    private void giveUpTheOtherLog() throws Exception {
-        stopAll();
+    private void giveUpTheOtherLog(long acknowledged) throws Exception {
+        acceptLogs();
         for (int node : members) {
             Files.delete(data(node).resolve("snapshots/1/other-log"));
         }
         start();
         assertThat(conditions()).isEmpty();
+        assertThat(write()).isEqualTo(acknowledged + 1);
         writeSnapshots();
         for (int node : members) {
             eventually(
@@ -122,13 +196,13 @@ class OlderLogTest {
         }
     }
 
-    private void found(List<Integer> nodes) throws Exception {
+    private void found(String protocol, List<Integer> nodes) throws Exception {
         members = nodes;
         for (int node : nodes) {
             Path data = Files.createDirectories(home.resolve("c/node-" + node + "/data"));
             Files.createSymbolicLink(data.resolve("stores"), Files.createDirectory(home.resolve("stores-" + node)));
         }
-        cluster = new PortCluster(home.resolve("c"), "raft", nodes.size(), Map.of("groups", GROUP));
+        cluster = new PortCluster(home.resolve("c"), protocol, nodes.size(), Map.of("groups", GROUP));
         cluster.program = node -> node.host(GROUP, Concordat.onDisk(Numbers::new));
         start();
     }

@@ -96,6 +96,35 @@ class RemovedGroupsTest {
         script.heals();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aCopyBesideANewerStoreWaitsForTheOthers(String protocol) {
+        TableWorkload table = new TableWorkload(
+                new Table(Table.Home.KEYED_STORE, 24, 16, false, 0.2, Long.MAX_VALUE), Workload.registers());
+        ScriptedChanges script = withOneTenant(plan(protocol).with(each -> {
+            each.workload = table.workload();
+            each.perMember = table::machinesOfOneMember;
+        }));
+        script.renew();
+        script.pass(1_000);
+        SimulatedNode node = script.cluster.node(3);
+        script.cluster.nodes.forEach(SimulatedNode::crash);
+        SimulatedDisk.Image copy = node.disk.image();
+        // No peer sees this run, so only the store shows it.
+        node.start();
+        script.pass(500);
+        node.crash();
+        node.disk.restore(copy, false);
+        node.lostState();
+        node.start();
+        script.pass(500);
+        assertThat(node.host().orElseThrow().conditions().toString()).contains("other-log", "group main: recovery");
+
+        script.cluster.nodes.stream().filter(each -> !each.up()).forEach(SimulatedNode::start);
+        script.until("the others have confirmed its log", node::intact);
+        script.heals();
+    }
+
     /** The copy says that the group is new here, but the member has run it since. */
     @Test
     void aRollbackToWhenAGroupWasBeingAddedCostsItsPromisesToo() {

@@ -58,6 +58,7 @@ public final class HostedGroups {
     final RemovedGroups removed;
     private final HandoverQueue handovers;
     private final SortedMap<Integer, GroupHost> groups = new ConcurrentSkipListMap<>();
+    private final OtherLogWatch otherLogs;
     private final GroupHost.Owner owner = new FromGroups();
     private volatile EpochHistory decided;
     private volatile Configuration configuration;
@@ -71,6 +72,7 @@ public final class HostedGroups {
         this.node = node;
         this.idle = idle;
         this.opener = opener;
+        this.otherLogs = new OtherLogWatch(groups.values(), node.storage.writer, node.loops.reading);
         this.removed = new RemovedGroups(node.storage);
         this.handovers = new HandoverQueue(Math.max(1, node.epochs.electionTurns() / WEIGHT_OF_A_HANDOVER));
         this.newest = node.setup;
@@ -115,6 +117,7 @@ public final class HostedGroups {
     }
 
     public void start() {
+        otherLogs.start();
         groups.values().forEach(GroupHost::start);
         learn(decided.whole());
     }
@@ -321,6 +324,7 @@ public final class HostedGroups {
         }
         GroupHost group = new GroupHost(node, idle, opened, owner);
         groups.put(opened.definition().id(), group);
+        otherLogs.watch(group);
         group.diskSpace(diskFull);
         RecordLog log = opened.log().log();
         node.storage.writer.submit(

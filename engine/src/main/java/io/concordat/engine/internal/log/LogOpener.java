@@ -213,8 +213,9 @@ final class LogOpener {
 
         /** Shown by {@code status} and in the log, so it says what to do when all replicas of a group were moved. */
         private static final String COPIED =
-                "this directory is a copy that was made while the node ran. If no newer copy"
-                        + " exists, stop the node and run `concordat node DIR/node-I --accept-moved`";
+                "this directory is a copy that was made while the node ran, or a group reports other-log. If no newer"
+                        + " copy exists, stop the node and run `concordat node DIR/node-I --accept-moved`, or for"
+                        + " other-log `concordat discard other-log DIR/node-I`";
 
         /**
          * @param copied whether the disk is a copy that was made while the replica ran

@@ -301,6 +301,11 @@ public final class RecordLog {
         return StateLossRule.ends(next, from, setup.self(), slots.noticedBy());
     }
 
+    /** Whether the next watermark says that promises may be missing. Any thread. */
+    public boolean hasLostState() {
+        return slots.stateLost();
+    }
+
     long incarnation() {
         return setup.incarnation();
     }

@@ -26,8 +26,8 @@ import java.util.List;
  *
  * @param sequence the later of two intact slots counts
  * @param stateLost the replica has lost its state and has not recovered from its peers yet
- * @param copied the only sign of the loss is that the directory is a copy: an operator may confirm that it is the
- *     newest
+ * @param copied the only sign of the loss is that the directory is a copy, by its file id or by the traces of another
+ *     log in a store: an operator may confirm that it is the newest
  * @param fileId the slot file's {@link SlotFile#fileId} while the replica runs: a copy that was made meanwhile lacks
  *     what was promised after it. 0 after a clean stop, when the directory may be moved
  * @param peers the latest start that this replica has seen of each peer: reveals a peer whose disk was rolled back

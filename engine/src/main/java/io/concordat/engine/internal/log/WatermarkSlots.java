@@ -39,7 +39,7 @@ final class WatermarkSlots {
     private HardState hardState = HardState.INITIAL;
     private LogTail tail = LogTail.EMPTY;
     private @Nullable LogTail missing;
-    private boolean stateLost;
+    private volatile boolean stateLost;
     private boolean copied;
     private boolean closed;
     private volatile long noticedBy;
@@ -140,8 +140,10 @@ final class WatermarkSlots {
     /** The log has entered an epoch, in which nothing is promised yet. Peers that have left make room for new ones. */
     void entered(long next, Roster members, HardState promised, LogTail end, boolean loss) {
         epoch = next;
+        boolean acceptable = copied && loss;
         start(starts, promised, end, null, false);
         stateLost(loss);
+        copied = acceptable;
         peers.keySet().removeIf(node -> members.member(node).isEmpty());
     }
 
@@ -217,6 +219,11 @@ final class WatermarkSlots {
     void stateLost(boolean lost) {
         stateLost = lost;
         copied = false;
+    }
+
+    /** The only sign of the loss that has just begun is that the directory may be a copy. */
+    void lostOnlyAsCopy() {
+        copied = stateLost;
     }
 
     /** Later starts get higher numbers than this. */

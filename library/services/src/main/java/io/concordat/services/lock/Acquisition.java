@@ -214,8 +214,8 @@ final class Acquisition {
         CompletableFuture<LockReply> renewal =
                 session.send(new LockCommand.Renew(request.key(), owner, fence, 0), restOfWait());
         CompletableFuture<?> unused = renewal.whenComplete((reply, failure) -> {
-            boolean slow =
-                    session.now() - sent.sentNanos() > session.options().renewalPeriod().toNanos();
+            boolean slow = session.now() - sent.sentNanos()
+                    > session.options().renewalPeriod().toNanos();
             if (!(reply instanceof LockReply.Held held)) {
                 notConfirmed(fence, failure);
             } else if (slow && retries > 0 && wait == LockCommand.FOR_EVER && !result.isDone()) {

@@ -38,7 +38,8 @@ public record LockOptions(
 
     /** Renews three times within {@code ttl}. */
     public static LockOptions ofTtl(Duration ttl) {
-        return new LockOptions(ttl, ttl.dividedBy(3), 5, Duration.ofMillis(200), Duration.ofSeconds(5), ClusterTime.LEASE_MARGIN);
+        return new LockOptions(
+                ttl, ttl.dividedBy(3), 5, Duration.ofMillis(200), Duration.ofSeconds(5), ClusterTime.LEASE_MARGIN);
     }
 
     public LockOptions withRenewal(Duration period, int count, Duration delay) {

@@ -410,6 +410,24 @@ public final class GroupHost {
         current.diskSpace(full || storage.storeSpace.isLow());
     }
 
+    /**
+     * The directory may be an older copy, so the group recovers as from a state loss, which an operator may also end.
+     * Completes when the log writer has been told.
+     */
+    public CompletableFuture<Void> distrustLog(String reason) {
+        CompletableFuture<Void> told = new CompletableFuture<>();
+        health.unconfirmed = true;
+        post(() -> {
+            if (!entry.stateLost()) {
+                entry.rolledBack(reason);
+                storage.writer.lostOnlyAsCopy(storage.log);
+            }
+            health.unconfirmed = true;
+            told.complete(null);
+        });
+        return told;
+    }
+
     /** A peer has proved that this node's disk was rolled back. */
     public void rolledBack(String reason) {
         // Frames of that peer may reach a running replica before a task on the loop does.

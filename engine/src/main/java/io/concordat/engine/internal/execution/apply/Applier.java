@@ -238,7 +238,7 @@ public final class Applier {
                                 rules));
         this.applied = first.appliedIndex();
         this.copyFloor = first.copyFloor();
-        StaleAnswers answers = new StaleAnswers(standing, calls, relays, () -> tasks.hasStopped() ? null : machine);
+        StaleAnswers answers = new StaleAnswers(health, calls, relays, () -> tasks.hasStopped() ? null : machine);
         localReads.attach(answers, applied, epoch.limits());
         gauges.start();
     }

@@ -6,7 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.execution.MachineCalls;
-import io.concordat.engine.internal.execution.health.StateStanding;
+import io.concordat.engine.internal.execution.health.ReplicaHealth;
 import io.concordat.engine.internal.execution.health.Trust.Use;
 import io.concordat.engine.internal.execution.readers.LocalReads;
 import io.concordat.error.ErrorCode;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class StaleAnswers implements LocalReads.State {
     private static final Outcome STOPPED = LocalReads.notReady("this member has stopped");
 
-    private final StateStanding standing;
+    private final ReplicaHealth health;
 
     private final MachineCalls calls;
     private final RelayAnswers relays;
@@ -26,9 +26,9 @@ final class StaleAnswers implements LocalReads.State {
 
     /** {@code running} returns null once the replica has stopped, which may be in the middle of a command. */
     StaleAnswers(
-            StateStanding standing, MachineCalls calls, RelayAnswers relays, Supplier<@Nullable GroupMachine> running) {
+            ReplicaHealth health, MachineCalls calls, RelayAnswers relays, Supplier<@Nullable GroupMachine> running) {
 
-        this.standing = standing;
+        this.health = health;
         this.calls = calls;
         this.relays = relays;
         this.running = running;
@@ -47,7 +47,11 @@ final class StaleAnswers implements LocalReads.State {
         if (machine == null) {
             return STOPPED;
         }
-        if (!standing.allows(Use.ACT_ALONE)) {
+        if (health.unconfirmed) {
+            return LocalReads.notReady("another data directory has used this member's stores, and its log is not"
+                    + " confirmed; see docs/use/durable-state.md#a-missing-or-older-log");
+        }
+        if (!health.standing.allows(Use.ACT_ALONE)) {
             return LocalReads.notReady("the state of this member differs from that of other members");
         }
         try {

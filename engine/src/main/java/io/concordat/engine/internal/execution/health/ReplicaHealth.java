@@ -15,6 +15,9 @@ public final class ReplicaHealth {
     /** Called after each change of role, term, leader or readiness. They must not block. */
     public final List<Runnable> roleListeners = new CopyOnWriteArrayList<>();
 
+    /** Another log has used a store of this node, and the other members have not yet confirmed this group's log. */
+    public volatile boolean unconfirmed;
+
     private final Consumer<String> failed;
 
     public ReplicaHealth(String name, StateStanding standing, ConfirmedStates confirmed, Consumer<String> failed) {

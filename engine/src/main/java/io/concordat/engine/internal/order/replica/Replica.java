@@ -600,6 +600,9 @@ public final class Replica extends ReplicaLoop {
         long write = runner.run(effects.list());
         dates.afterStep(effects.list());
         stateLoss.stepped(continuing);
+        if (health.unconfirmed && !stateLoss.promisesMissing()) {
+            health.unconfirmed = false;
+        }
         return write;
     }
 

@@ -105,6 +105,11 @@ public final class StoreCheckpoints implements StoreKeeper {
         traces = ofDirectory;
     }
 
+    /** Only at a running member. */
+    public StoreTraces traces() {
+        return Objects.requireNonNull(traces);
+    }
+
     /** See {@link StoreTraces#warnThrough}. */
     public void warnThrough(Consumer<String> listener) {
         Optional.ofNullable(traces).ifPresent(noted -> noted.warnThrough(listener));

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
@@ -28,6 +30,9 @@ import org.slf4j.Logger;
  * an older copy of it. That log may need any checkpoint, even one that this log names too. So all that the store has
  * at that moment are kept, until an operator discards their list. Indexes cannot decide that, because an older copy
  * passes them with other commands.
+ *
+ * <p>A log that newly finds such traces must be confirmed by the other members. The list says so until the node has
+ * stored that as a state loss. Meanwhile the directory does not count its run, so that the real log finds no trace of it.
  *
  * <p>The note also has earlier checkpoints, because the store may return in an earlier state: as an older copy, or as
  * a volume that was not mounted for a while.
@@ -47,15 +52,27 @@ public final class StoreTraces {
     private static final String RUN = "run ";
     private static final String EARLIER = "earlier ";
     private static final String AWAY = "away ";
+    /** An item of {@link #KEPT}. Releases up to 0.15 take it for a checkpoint that the store lacks. */
+    private static final String UNCONFIRMED = "log unconfirmed";
+
     private static final int MOST_REMEMBERED = 100;
     private static final int MOST_BYTES = 16 << 20;
 
     private final SnapshotFolder folder;
     private final int group;
     private final long logEnd;
+    private final BooleanSupplier stateLost;
     private volatile Set<String> kept = Set.of();
+    private volatile boolean found;
     private boolean keptIsDurable = true; // under this
+    private boolean unconfirmed; // under this
+    private final AtomicBoolean unreported = new AtomicBoolean();
+    private volatile Runnable finder = () -> {};
+
+    /** The run that the note has, and the one that this process counts with its first trace. */
     private long run; // under this
+
+    private long nextRun; // under this
 
     /** The counter of the store, until it has this run. */
     private RunCounter uncounted = RunCounter.NONE; // under this
@@ -68,8 +85,17 @@ public final class StoreTraces {
 
     private Consumer<String> warnings = message -> {}; // under this
 
-    /** {@code logEnd}: the last index of the group's log at this start. */
+    /** For a log that will not vote again. */
     public StoreTraces(SnapshotFolder folder, int group, long logEnd) {
+        this(folder, group, logEnd, () -> true);
+    }
+
+    /**
+     * @param logEnd the last index of the group's log at this start
+     * @param stateLost whether that log waits for the other members already
+     */
+    public StoreTraces(SnapshotFolder folder, int group, long logEnd, BooleanSupplier stateLost) {
+        this.stateLost = stateLost;
         this.folder = folder;
         this.group = group;
         this.logEnd = logEnd;
@@ -123,19 +149,66 @@ public final class StoreTraces {
         // Releases up to 0.13 write no note, and then only a checkpoint beyond the log is suspect.
         boolean foreign =
                 runs.last() > ownRun || (own.isEmpty() ? StoreCheckpoints.newestIndex(unnamed) > logEnd : !allNoted);
-        Set<String> found = new TreeSet<>(present);
+        Set<String> listed = read(KEPT, Set.copyOf(present));
+        Set<String> needed = new TreeSet<>(present);
         if (!foreign) {
-            found.retainAll(read(KEPT, Set.copyOf(present)));
+            needed.retainAll(listed);
         }
-        kept = found;
-        keptIsDurable = !foreign || found.isEmpty();
-        if (!found.isEmpty()) {
+        boolean lost = stateLost.getAsBoolean();
+        kept = needed;
+        unconfirmed = (foreign && !lost) || listed.contains(UNCONFIRMED);
+        keptIsDurable = !foreign || (needed.isEmpty() && !unconfirmed);
+        // The list is empty if the other log has left only its run.
+        found = unconfirmed || !needed.isEmpty() || (listed.isEmpty() && keepsOtherLog(folder));
+        if (found) {
             LOG.warn("group {}: {}", group, warning());
             warnings.accept(warning());
         }
-        run = Math.max(ownRun, runs.last()) + 1;
+        run = Math.max(ownRun, runs.last());
+        nextRun = run + 1;
         uncounted = runs;
-        note(present);
+        try {
+            if (unconfirmed || (found && lost)) {
+                writeNote(present);
+            } else {
+                note(present);
+            }
+        } catch (IOException e) {
+            // A full disk does not stop the member here. The next note counts the run.
+            LOG.warn("group {}: the checkpoints of its store cannot be noted: {}", group, e.getMessage());
+        }
+        if (unconfirmed) {
+            unreported.set(true);
+            finder.run();
+        }
+    }
+
+    /** Whether another log has used the store, now or before. Does not block. */
+    public boolean found() {
+        return found;
+    }
+
+    /** {@code listener} runs when a later claim gives {@link #takeNewFinding} something. It must not block. */
+    public void onNewFinding(Runnable listener) {
+        finder = listener;
+    }
+
+    /** True once for each finding. The caller stores a state loss, and then calls {@link #lossStored}. */
+    public boolean takeNewFinding() {
+        return unreported.getAndSet(false);
+    }
+
+    /** From now on the watermarks decide when the log is confirmed. */
+    public synchronized void lossStored() {
+        unconfirmed = false;
+        try {
+            Set<String> listed = new TreeSet<>(read(KEPT, kept));
+            if (listed.remove(UNCONFIRMED)) {
+                write(KEPT, listed);
+            }
+        } catch (IOException e) {
+            LOG.warn("group {}: the next start must have its log confirmed again: {}", group, e.getMessage());
+        }
     }
 
     private static List<String> marked(String mark, Set<String> traces) {
@@ -146,37 +219,34 @@ public final class StoreTraces {
     }
 
     /**
-     * Call it with all checkpoints of the store, before a new one among them is written. A full disk does not stop the
-     * member here: a checkpoint without a note causes a needless warning, and the next note counts the run.
+     * Call it with all checkpoints of the store, before a new one among them is written. If it throws, that checkpoint
+     * must not be written, because the next start would take it for the trace of another log.
      */
     synchronized void note(Collection<String> checkpoints) throws IOException {
-        if (writeNote(checkpoints)) {
-            uncounted.begin(run);
-            uncounted = RunCounter.NONE;
-        }
+        run = nextRun;
+        writeNote(checkpoints);
+        uncounted.begin(run);
+        uncounted = RunCounter.NONE;
     }
 
-    private boolean writeNote(Collection<String> checkpoints) {
-        try {
-            // The note makes them this directory's own, so their protection must be durable first.
-            if (!keptIsDurable) {
-                // The list may also name checkpoints on a volume that is away.
-                Set<String> listed = new TreeSet<>(read(KEPT, away));
-                listed.addAll(kept);
-                write(KEPT, listed);
-                keptIsDurable = true;
+    private void writeNote(Collection<String> checkpoints) throws IOException {
+        // The note makes them this directory's own, so their protection must be durable first.
+        if (!keptIsDurable) {
+            // The list may also name checkpoints on a volume that is away.
+            Set<String> listed = new TreeSet<>(read(KEPT, away));
+            listed.addAll(kept);
+            if (unconfirmed) {
+                listed.add(UNCONFIRMED);
             }
-            earlier.addAll(checkpoints);
-            Set<String> traces = new TreeSet<>(checkpoints);
-            traces.add(RUN + run);
-            newest(earlier).forEach(name -> traces.add(EARLIER + name));
-            newest(away).forEach(name -> traces.add(AWAY + name));
-            write(OWN, traces);
-            return true;
-        } catch (IOException e) {
-            LOG.warn("group {}: the checkpoints of its store cannot be noted: {}", group, e.getMessage());
-            return false;
+            write(KEPT, listed);
+            keptIsDurable = true;
         }
+        earlier.addAll(checkpoints);
+        Set<String> traces = new TreeSet<>(checkpoints);
+        traces.add(RUN + run);
+        newest(earlier).forEach(name -> traces.add(EARLIER + name));
+        newest(away).forEach(name -> traces.add(AWAY + name));
+        write(OWN, traces);
     }
 
     private static Set<String> newest(NavigableSet<String> names) {
@@ -194,7 +264,7 @@ public final class StoreTraces {
     /** {@code listener} gets the message for the operator, now or when the store is claimed. */
     synchronized void warnThrough(Consumer<String> listener) {
         warnings = listener;
-        if (!kept.isEmpty()) {
+        if (found) {
             listener.accept(warning());
         }
     }
@@ -204,7 +274,6 @@ public final class StoreTraces {
                 + " log may need, up to index " + StoreCheckpoints.newestIndex(kept) + ". If this data/ is an older"
                 + " copy, or its volume is not mounted, stop the node now, and follow"
                 + " docs/use/durable-state.md#a-missing-or-older-log. If the other log is lost or no longer needed,"
-                + " or the cause is only that this member has stopped with a full disk,"
                 + " stop the node, and run `concordat discard other-log DIR`";
     }
 
@@ -229,7 +298,14 @@ public final class StoreTraces {
                         "data/snapshots/" + Integer.toUnsignedString(group) + "/" + file
                                 + " was written by a newer version. Start the node with that version");
             }
-            return intact ? new TreeSet<>(text.toUtf8().lines().skip(1).toList()) : ifDamaged;
+            if (!intact) {
+                return ifDamaged;
+            }
+            return new TreeSet<>(text.toUtf8()
+                    .lines()
+                    .skip(1)
+                    .filter(line -> !line.isEmpty())
+                    .toList());
         } catch (NoSuchFileException e) {
             return Set.of();
         }

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.state.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.engine.internal.log.disk.InMemoryFolder;
 import io.concordat.engine.internal.log.disk.SnapshotFolder;
@@ -40,7 +41,7 @@ class StoreTracesTest {
                         throw e.getCause();
                     }
                 });
-        StoreTraces traces = new StoreTraces(filling, 1, 0);
+        StoreTraces traces = new StoreTraces(filling, 1, 0, () -> false);
         traces.claim(List.of(checkpoints), List.of(checkpoints), runs);
         return traces;
     }
@@ -54,6 +55,39 @@ class StoreTracesTest {
         full = false;
         traces.note(List.of("first"));
         assertThat(counted).isEqualTo(1);
+    }
+
+    @Test
+    void aFullDiskRefusesACheckpointThatItCannotNote() throws IOException {
+        StoreTraces traces = start();
+        full = true;
+        assertThatThrownBy(() -> traces.note(List.of("first"))).hasMessageContaining("full");
+    }
+
+    @Test
+    void aFindingIsReportedAtEachStartUntilItsLossIsStored() throws IOException {
+        start("own");
+        assertThat(start("own", "real").takeNewFinding()).isTrue();
+
+        StoreTraces again = start("own", "real");
+        assertThat(again.takeNewFinding()).isTrue();
+        again.lossStored();
+        assertThat(counted).as("the runs that the real log would notice").isEqualTo(1);
+
+        StoreTraces later = start("own", "real");
+        assertThat(later.takeNewFinding()).isFalse();
+        assertThat(later.kept()).containsExactly("own", "real");
+    }
+
+    @Test
+    void theRunOfAnotherLogIsAFindingEvenWithoutACheckpoint() throws IOException {
+        start();
+        counted++;
+        StoreTraces traces = start();
+        assertThat(traces.takeNewFinding()).isTrue();
+        traces.lossStored();
+
+        assertThat(start().found()).isTrue();
     }
 
     @Test

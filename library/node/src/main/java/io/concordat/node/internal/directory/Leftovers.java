@@ -51,8 +51,17 @@ public final class Leftovers {
         // The stores go first, so that an interrupted deletion leaves the warning.
         List<Path> found =
                 new ArrayList<>(Files.exists(home.resolve(NodeFile.NAME)) ? storesWithoutGroup() : List.of());
-        found.addAll(inData(name -> name.matches("snapshots/\\d+/" + StoreTraces.KEPT)));
+        found.addAll(listsOfOtherLog());
         return found;
+    }
+
+    /** Whether the member has found the traces of another log, and may be waiting for a confirmation of its own. */
+    public boolean listsOtherLog() throws IOException {
+        return !listsOfOtherLog().isEmpty();
+    }
+
+    private List<Path> listsOfOtherLog() throws IOException {
+        return inData(name -> name.matches("snapshots/\\d+/" + StoreTraces.KEPT));
     }
 
     private List<Path> storesWithoutGroup() throws IOException {

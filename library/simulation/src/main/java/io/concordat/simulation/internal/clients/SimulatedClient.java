@@ -21,7 +21,6 @@ import io.concordat.simulation.internal.cluster.SimulatedNode;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.Invariants;
 import io.concordat.simulation.internal.monitor.PaddedCommands;
-import io.concordat.simulation.internal.plan.FaultKind;
 import io.concordat.simulation.internal.time.Incarnation;
 import io.concordat.simulation.internal.time.SimulatedRuntime;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;

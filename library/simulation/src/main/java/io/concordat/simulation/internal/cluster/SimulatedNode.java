@@ -251,16 +251,15 @@ public final class SimulatedNode {
     }
 
     /**
-     * A durable store that has outlived a lost disk stays when its group is removed. So does one with a checkpoint that
-     * a full disk could not note. So an operator stops the node, runs {@code concordat discard other-log}, and starts
-     * it again.
+     * A durable store that has outlived a lost disk stays when its group is removed. So an operator stops the node,
+     * runs {@code concordat discard other-log}, and starts it again.
      */
     public void discardOtherLog() {
         List<InMemoryFolder> keeping = disk.groupsWithFiles().stream()
                 .map(disk::folder)
                 .filter(folder -> folder.list().contains(StoreTraces.KEPT))
                 .toList();
-        if ((hasLostState || disk.hasRefusedFile()) && !leftovers().isEmpty() && !keeping.isEmpty()) {
+        if (hasLostState && !leftovers().isEmpty() && !keeping.isEmpty()) {
             crash();
             keeping.forEach(folder -> folder.delete(StoreTraces.KEPT));
             start();

@@ -142,7 +142,6 @@ public final class OpenDisk implements Disk {
             incarnation.effect();
             mustBeOpen();
             if (disk.faults().full) {
-                disk.refusedFile = true;
                 throw new IOException(NO_SPACE);
             }
         }

@@ -31,7 +31,6 @@ public final class SimulatedDisk {
     final boolean syncs;
 
     final DiskContents contents;
-    boolean refusedFile;
     private final DiskFaults faults = new DiskFaults();
     private final TreeMap<Integer, SlotContents> slots = new TreeMap<>();
     private final TreeMap<Integer, InMemoryFolder> folders = new TreeMap<>();
@@ -49,11 +48,6 @@ public final class SimulatedDisk {
         this.random = random;
         this.syncs = syncs;
         this.contents = new DiskContents(observer);
-    }
-
-    /** Whether a change of a file has ever failed for lack of space. */
-    public boolean hasRefusedFile() {
-        return refusedFile;
     }
 
     public DiskFaults faults() {

@@ -240,7 +240,9 @@ public final class FaultInjector {
 
     private boolean slewClocks(FaultKind kind) {
         context.count(kind);
-        Stream.concat(cluster.nodes.stream().map(node -> node.clock), clients.stream().map(SimulatedClient::clock))
+        Stream.concat(
+                        cluster.nodes.stream().map(node -> node.clock),
+                        clients.stream().map(SimulatedClient::clock))
                 .filter(clock -> !clock.slews() && random.chance(0.7))
                 .forEach(this::slew);
         return true;
@@ -375,7 +377,8 @@ public final class FaultInjector {
         context.count(kind);
         // The last client must be served: it never floods the cluster and always reads.
         int unfair = Math.max(1, clients.size() - 1);
-        boolean any = kind == FaultKind.CLIENT_CRASH || kind == FaultKind.CLIENT_PAUSE || kind == FaultKind.CLIENT_SUSPEND;
+        boolean any =
+                kind == FaultKind.CLIENT_CRASH || kind == FaultKind.CLIENT_PAUSE || kind == FaultKind.CLIENT_SUSPEND;
         SimulatedClient client = clients.get(random.below(any ? clients.size() : unfair));
         switch (kind) {
             case CLIENT_CRASH -> client.crash(random.between(1, 1_000) * MILLI);

@@ -4,6 +4,7 @@ import io.concordat.api.DurableStore.Summary;
 import io.concordat.api.KeyedState;
 import io.concordat.api.KeyedStore;
 import io.concordat.bytes.Bytes;
+import io.concordat.engine.internal.state.store.RunCounter;
 import io.concordat.engine.internal.state.store.StoreContent;
 import io.concordat.engine.internal.state.store.StoreState;
 import io.concordat.engine.internal.state.store.StoreTotals;
@@ -16,7 +17,19 @@ import java.util.TreeMap;
 public final class SimulatedKeyedStore implements KeyedStore {
     private final TreeMap<String, Saved> checkpoints = new TreeMap<>();
     private MemoryDatabase working = new MemoryDatabase();
-    private final StoreState state = new StoreState(working);
+    private final StoreState state = new StoreState(working, new RunCounter() {
+        private long last;
+
+        @Override
+        public long last() {
+            return last;
+        }
+
+        @Override
+        public void begin(long run) {
+            last = run;
+        }
+    });
 
     private record Saved(Bytes totals, MemoryDatabase entries) {}
 
