@@ -88,7 +88,7 @@ public interface Protocol {
     default void announceCommit() {}
 
     /**
-     * The {@code now} of the following steps lacks {@code nanos} more, in which the host seems to have been suspended. A
+     * The host seems to have been suspended for {@code nanos}, which the {@code now} of the steps does not count. A
      * lease that this replica holds has run on. It may have been only a step of the wall clock, so a promise to another
      * replica must not end earlier. Called between steps.
      */

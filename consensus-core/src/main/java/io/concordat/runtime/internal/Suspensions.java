@@ -38,7 +38,7 @@ public final class Suspensions {
         return count.lostNanos;
     }
 
-    /** The wall clock is read between two monotonic readings, so that a pause of this thread is not taken for a step. */
+    /** The wall clock is read between two monotonic readings, so that a paused thread does not see a step. */
     private synchronized long recount(Clock clock) {
         long before = clock.monotonicNanos();
         long wall = clock.wallMillis() * MILLI;

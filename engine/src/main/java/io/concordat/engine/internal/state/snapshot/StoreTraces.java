@@ -32,7 +32,7 @@ import org.slf4j.Logger;
  * passes them with other commands.
  *
  * <p>A log that newly finds such traces must be confirmed by the other members. The list says so until the node has
- * stored that as a state loss. Meanwhile the directory does not count its run, so that the real log finds no trace of it.
+ * stored that as a state loss. Meanwhile the directory does not count its run, so that the real log finds no trace.
  *
  * <p>The note also has earlier checkpoints, because the store may return in an earlier state: as an older copy, or as
  * a volume that was not mounted for a while.
