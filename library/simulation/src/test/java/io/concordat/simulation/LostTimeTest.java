@@ -70,8 +70,10 @@ class LostTimeTest {
         }
 
         void cutOff() {
-            cluster.members.forEach(
-                    member -> cluster.world.network.link(machine, member.number).faults().cut = true);
+            for (CrowdedCluster.Member member : cluster.members) {
+                cluster.world.network.link(machine, member.number).faults().cut = true;
+                cluster.world.network.link(member.number, machine).faults().cut = true;
+            }
         }
     }
 
