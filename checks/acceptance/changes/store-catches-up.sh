@@ -56,7 +56,7 @@ part() {
   client steady "$DIR/enough-$PART" > "$FILES-calls" &
   PIDS[load]=$!
   kill_programs "$away"
-  token=$(c member add --host 127.0.0.1) && "$CONCORDAT" join "$token" "$DIR/node-$added" --no-start > /dev/null || return 1
+  token=$(c member add --all --host 127.0.0.1) && "$CONCORDAT" join "$token" "$DIR/node-$added" --no-start > /dev/null || return 1
   add_keys 2 && catch_up "$away" || return 1
   client keys "$DIR/enough-$PART" 100 &
   keys=$!

@@ -120,7 +120,7 @@ grows() {
 
 joins() {
   local token
-  token=$("$CONCORDAT" member add --host 127.0.0.1 --cluster "$1" --timeout 60s) \
+  token=$("$CONCORDAT" member add --all --host 127.0.0.1 --cluster "$1" --timeout 60s) \
     && "$CONCORDAT" join "$token" "$1/node-$2" --no-start --set jvm.heap=256MiB || return 1
   start "$1/node-$2"
   ready "$1/node-$2" && "$CONCORDAT" member promote "$2" --cluster "$1" --timeout 480s

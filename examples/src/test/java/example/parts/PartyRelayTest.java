@@ -325,6 +325,7 @@ class PartyRelayTest {
 
         Path restored = home.resolve("new");
         long floor = ClusterRestore.from(home.resolve("backup"))
+                .keepAllKeys()
                 .basePort(PortAllocator.freeRun(10))
                 .into(restored)
                 .floor();

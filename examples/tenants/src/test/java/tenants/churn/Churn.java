@@ -4,6 +4,7 @@ import io.concordat.api.TypedGroup;
 import io.concordat.client.ClientException;
 import io.concordat.client.MemberAddress;
 import io.concordat.node.Invitations;
+import io.concordat.node.JoinTerms;
 import io.concordat.node.JoinToken;
 import io.concordat.remote.ClientBuilder;
 import io.concordat.remote.ConcordatAdmin;
@@ -73,7 +74,8 @@ public final class Churn {
     }
 
     private static int enrolReplica(ConcordatAdmin admin, Path cluster, int port, int node) throws IOException {
-        JoinToken token = Invitations.invite(admin, new MemberAddress("127.0.0.1", port, port + 1), TIMEOUT, false);
+        MemberAddress at = new MemberAddress("127.0.0.1", port, port + 1);
+        JoinToken token = Invitations.invite(admin, at, "", TIMEOUT, JoinTerms.learner().unrestricted());
         Map<String, String> settings = Map.of(
                 "jvm.heap", "1GiB",
                 "tls.require", "all",

@@ -66,6 +66,7 @@ final class Sample implements AutoCloseable {
         this.name = name;
         this.directory = directory;
         ClusterRestore.from(backup)
+                .keepAllKeys()
                 .nodes(1)
                 .set("protocol", "raft")
                 .basePort(firstPort)

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.Concordat;
 import io.concordat.api.Node;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.internal.parts.Revisions;
 import io.concordat.client.MemberAddress;
 import io.concordat.config.Settings;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
+import io.concordat.files.KeyFiles;
 import io.concordat.files.NewMember;
 import io.concordat.files.NodeFile;
 import io.concordat.net.internal.keys.Ed25519Key;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,7 +72,11 @@ class StoredDataChangesTest {
             int learner = join(admin, NodeFile.read(sample.homes().get(0)).settings());
             Node node = sample.start(added);
 
-            admin.replace(1, learner);
+            // The first releases gave a node no client key of its own.
+            boolean hasKey =
+                    new KeyFiles(directory, admin.first().id()).ofNodes().containsKey(1);
+            admin.withClientKeysOfNodes(hasKey ? Map.of() : Map.of(1, Bytes.EMPTY))
+                    .replace(1, learner);
 
             StoredDataTest.assertCounters(node);
             eventually("the added member serves", node::ready);

@@ -15,6 +15,7 @@ import io.concordat.node.internal.imports.ClusterImport;
 import io.concordat.node.internal.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,13 +30,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = "Create the directory of a new cluster from a backup. The cluster has a new id and new"
-                + " member keys. All sessions end, and new fences are greater than all old ones. Clients"
-                + " keep their keys and need the new cluster.toml. Stop the old cluster and wait for its"
+                + " member keys. All sessions end, and new fences are greater than all old ones. Old keys are"
+                + " admitted only by --epochs, --keep-key or --keep-all-keys, and those of members never. Clients need"
+                + " the new cluster.toml. Stop the old cluster and wait for its"
                 + " leases to end before you start this one.",
         footer = {
             "",
             "Examples:",
-            "  concordat restore my.backup again && concordat cluster up again",
+            "  concordat restore my.backup again --epochs ops/epochs && concordat cluster up again",
             "  concordat restore my.backup again --host n1.example,n2.example,n3.example --set jvm.heap=2GiB",
             "",
             "Exit status: 0 written, 2 DIR is not empty or an option is wrong, 7 the backup is damaged. After 2 and 7"
@@ -87,6 +89,24 @@ public final class RestoreCommand extends ResultCommand {
                     + " contain the settings of node.toml.")
     private Map<String, String> settings = new TreeMap<>();
 
+    @Option(
+            names = "--epochs",
+            paramLabel = "FILE",
+            description = "The newest file epochs of the old cluster. Admits the clients and administrators that it"
+                    + " had last, with their last rights.")
+    private @Nullable Path epochs;
+
+    @Option(
+            names = "--keep-key",
+            paramLabel = "NAME|KEY",
+            description = "Admit this client or administrator of the old cluster. Repeatable.")
+    private List<String> keptKeys = new ArrayList<>();
+
+    @Option(
+            names = "--keep-all-keys",
+            description = "Admit the clients and administrators of the backup, even if they were revoked since.")
+    private boolean keepsAllKeys;
+
     @Mixin
     private SecretOption secret = new SecretOption();
 
@@ -111,6 +131,9 @@ public final class RestoreCommand extends ResultCommand {
         if (secret.file().isPresent()) {
             throw ConfigRefused.usage(file + " is not the backup of a cluster with a secret", "no secret");
         }
+        if (epochs != null || !keptKeys.isEmpty() || keepsAllKeys) {
+            throw ConfigRefused.usage(file + " contains no keys to keep", "no --epochs, --keep-key or --keep-all-keys");
+        }
         String chosen =
                 ClusterFile.protocolName(protocol != null ? protocol : settings.getOrDefault("protocol", "raft"));
         int count = nodes != null ? nodes : hosts.size() > 1 ? hosts.size() : GroupSize.smallest(chosen);
@@ -131,6 +154,13 @@ public final class RestoreCommand extends ResultCommand {
         if (basePort != null) {
             restore.basePort(basePort);
         }
+        if (epochs != null) {
+            restore.epochs(epochs);
+        }
+        if (keepsAllKeys) {
+            restore.keepAllKeys();
+        }
+        keptKeys.forEach(restore::keepKey);
         settings.forEach(restore::set);
         secret.file().ifPresent(restore::secret);
         restore.floor(floor.least).onWarning(warnings);

@@ -3,6 +3,7 @@ package io.concordat.cli.change;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.cli.internal.CommandFailed;
+import io.concordat.node.JoinTerms;
 import io.concordat.remote.ConcordatAdmin;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,5 +40,12 @@ final class ClientRightOptions {
 
     Configuration grant(ConcordatAdmin admin, String client) {
         return all ? admin.liftRestriction(client) : admin.grant(client, single.in(admin));
+    }
+
+    JoinTerms addedTo(JoinTerms terms, ConcordatAdmin admin) {
+        if (restricts()) {
+            return terms.restrictedTo(single.in(admin));
+        }
+        return all ? terms.unrestricted() : terms;
     }
 }

@@ -33,7 +33,9 @@ import picocli.CommandLine.Option;
                     + " the same ports as the other members, or the next ten ports if it shares their host."
                     + " Repeating the command for the same address replaces an unused token. If the address or"
                     + " name belongs to a voter that does not answer, the learner becomes that voter's"
-                    + " successor, and promoting it removes the voter.",
+                    + " successor, and promoting it removes the voter. The client key in the node's directory,"
+                    + " which its program and its etcd port use, has only the rights that you name. Without any, it"
+                    + " inherits those of the member that it replaces.",
             ""
         })
 final class MemberAddCommand implements Callable<Integer> {
@@ -63,7 +65,7 @@ final class MemberAddCommand implements Callable<Integer> {
     private @Nullable Duration valid;
 
     @Mixin
-    private RightOptions rights = new RightOptions();
+    private ClientRightOptions rights = new ClientRightOptions();
 
     @Mixin
     private ChangeOptions options = new ChangeOptions();
@@ -113,8 +115,7 @@ final class MemberAddCommand implements Callable<Integer> {
     }
 
     private JoinTerms terms(ConcordatAdmin admin, boolean votes) {
-        JoinTerms terms = votes ? JoinTerms.voter() : JoinTerms.learner();
-        return rights.given() ? terms.restrictedTo(rights.in(admin)) : terms;
+        return rights.addedTo(votes ? JoinTerms.voter() : JoinTerms.learner(), admin);
     }
 
     static void report(Output output, JoinToken token) {
@@ -151,6 +152,10 @@ final class MemberAddCommand implements Callable<Integer> {
         return "node " + MemberNames.shown(added) + " is a " + MemberCommands.role(added) + " at "
                 + MemberCommands.address(added) + ". " + nextStep
                 + "\nThe rights of its client key: " + rightsOf(added, now)
+                + (rightsOf(added, now).equals("none")
+                        ? ". If a program or an etcd port will run there, name its rights"
+                                + " with --read, --write or --all, or later with `concordat client grant`."
+                        : "")
                 + Succession.predecessor(now.roster(), added.node())
                         .map(lost -> "\nIts promotion removes node " + MemberNames.shown(lost)
                                 + ", which does not answer. Until then, `concordat member remove " + added.node()

@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  concordat member ls",
-            "  concordat member add --host n4.example --promote   prints the token for `concordat join` on n4",
+            "  concordat member add --host n4 --promote --all     prints the token for `concordat join` on n4",
             "  concordat member replace 2 --with 4",
             "  concordat member replace b                         prints the token for the successor of a lost b",
             "  concordat member rotate-key 1",
@@ -111,12 +111,15 @@ public final class MemberCommands {
 
     @Command(
             name = "remove",
-            description = "Remove a voter or a learner, whether or not it is running. Stop its process afterwards.")
+            description = "Remove a voter or a learner, whether or not it is running, and revoke its client key. Stop"
+                    + " its process afterwards.")
     void remove(
             @Parameters(paramLabel = "NODE", description = MemberArgument.HELP) String member,
+            @Mixin LeavingKeyOption key,
             @Mixin ChangeOptions options) {
         change(member, options, (admin, node) -> {
-            Configuration now = removing(admin, node, options, () -> admin.remove(node));
+            Configuration now =
+                    removing(admin, node, options, () -> key.of(node, admin).remove(node));
             return new Changed(now, Json.object("removed", true), "%s is removed");
         });
     }
@@ -143,6 +146,7 @@ public final class MemberCommands {
                             description = "Instead of a token: the successor's line, with NODE's name or address.")
                     @Nullable
                     Path line,
+            @Mixin LeavingKeyOption key,
             @Mixin ChangeOptions options)
             throws IOException {
         if (line != null) {
@@ -150,18 +154,18 @@ public final class MemberCommands {
                 throw CommandFailed.usage("two successors are given", "--with or --line");
             }
             String text = SignedLine.read(line, LineKind.FOUNDER).text();
-            apply(
-                    options,
-                    admin -> MemberAddCommand.report(
-                            options.output,
-                            Invitations.replace(admin, lost(admin, member, options), text),
-                            admin.configuration()));
+            apply(options, admin -> {
+                int node = lost(admin, member, options);
+                return MemberAddCommand.report(
+                        options.output, Invitations.replace(key.of(node, admin), node, text), admin.configuration());
+            });
             return;
         }
         if (learner == null) {
-            MemberAddCommand.report(
-                    options.output,
-                    apply(options, admin -> Invitations.replace(admin, lost(admin, member, options), TOKEN_LIFE)));
+            MemberAddCommand.report(options.output, apply(options, admin -> {
+                int node = lost(admin, member, options);
+                return Invitations.replace(key.of(node, admin), node, TOKEN_LIFE);
+            }));
             return;
         }
         apply(options, admin -> {
@@ -175,7 +179,8 @@ public final class MemberCommands {
                                     old -> old.name().equals(MemberArgument.name(member)) && old.node() != with)
                             .map(ClusterMember::node)
                             .orElse(named);
-            Configuration now = removing(admin, node, options, () -> admin.replace(node, with));
+            Configuration now =
+                    removing(admin, node, options, () -> key.of(node, admin).replace(node, with));
             String text = "node " + MemberNames.shown(admin.history(), with) + " votes in the place of %s";
             return new Changed(now, Json.object("removed", true, "with", with), text)
                     .report(options.output, admin.history(), node);
@@ -198,12 +203,6 @@ public final class MemberCommands {
         options.key().beforeRemoving(present, node);
         Configuration now = change.get();
         options.key().warnIfOnHostOf(Succession.atHome(leaving, admin.history()), now);
-        if (now.clients().size() == present.clients().size()
-                && admin.first().roster().member(node).isPresent()) {
-            Output.say("note: the client key of node " + node
-                    + " could not be identified. If its directory has a client.toml, revoke that key with"
-                    + " `concordat client revoke`. No successor has inherited its rights.");
-        }
         return now;
     }
 

@@ -175,14 +175,16 @@ class ApprovalsTest {
         String backup = home.resolve("joint.backup").toString();
         as("a", "backup " + backup).exits(0);
         Path joint = home.resolve("joint");
-        Ran.json("restore", backup, joint.toString()).exits(0);
+        assertThat(Ran.json("restore", backup, joint.toString()).exits(2).err())
+                .contains("would admit 0 of the administrators");
+        Ran.json("restore", backup, joint.toString(), "--keep-all-keys").exits(0);
         assertThat(joint.resolve(ClientFile.ADMIN)).doesNotExist();
         assertThat(ClusterFile.read(joint.resolve(ClusterFile.NAME)).enrolled())
                 .filteredOn(EnrolledClient::admin)
                 .hasSize(3);
 
         Path alone = home.resolve("alone");
-        Ran lowered = Ran.json("restore", backup, alone.toString(), "--set", "admin.approvals=1");
+        Ran lowered = Ran.json("restore", backup, alone.toString(), "--keep-all-keys", "--set", "admin.approvals=1");
         assertThat(lowered.exits(0).out()).contains("'b'", "'c'", "were restricted");
         assertThat(alone.resolve(ClientFile.ADMIN)).exists();
     }

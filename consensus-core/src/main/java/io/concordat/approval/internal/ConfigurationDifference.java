@@ -4,8 +4,10 @@ import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.ApprovalRules;
 import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.KeyEndings;
 import io.concordat.change.internal.UpgradeRisks;
 import io.concordat.change.internal.parts.ConfigurationEntries;
+import io.concordat.change.internal.parts.EndedKeys;
 import io.concordat.change.internal.parts.GroupEpochs;
 import io.concordat.change.internal.parts.Threshold;
 import java.util.ArrayList;
@@ -41,6 +43,12 @@ public final class ConfigurationDifference {
                 lines.add("remove " + subject + ": " + fact);
             }
         });
+        EndedKeys ended = ConfigurationEntries.decode(next.texts()).ended();
+        if (!ended.equals(
+                ConfigurationEntries.decode(KeyEndings.recorded(present, next).texts())
+                        .ended())) {
+            lines.add("list the ended keys as " + ConfigurationFacts.quoted(ended.encode()));
+        }
         if (!next.equals(next.after(present))) {
             GroupEpochs listed = ConfigurationEntries.decode(next.texts()).epochs();
             lines.add(

@@ -89,7 +89,7 @@ public record Invitation(int node, long expires, boolean promotes) {
     }
 
     /** The node whose number is in the name of {@code client}, or 0. */
-    static int nodeOf(EnrolledClient client) {
+    public static int nodeOf(EnrolledClient client) {
         Matcher name = OF_NODE.matcher(client.name());
         return name.matches()
                 ? Integer.parseInt(name.group(1))
@@ -135,20 +135,6 @@ public record Invitation(int node, long expires, boolean promotes) {
         return MemberKeys.named(Succession.restricted(next.withClients(clients)));
     }
 
-    /**
-     * The clients for a cluster whose nodes are numbered anew. Tokens end. The client keys of joined nodes stay valid
-     * and lose their names, which later nodes with these numbers need.
-     */
-    public static List<EnrolledClient> withoutNodeNumbers(List<EnrolledClient> clients) {
-        return clients.stream()
-                .filter(client -> of(client).map(Invitation::hasJoined).orElse(true))
-                .map(client ->
-                        of(client).isPresent() || OF_NODE.matcher(client.name()).matches()
-                                ? new EnrolledClient("", client.key(), client.admin())
-                                : client)
-                .toList();
-    }
-
     private static boolean isOfRemovedNode(EnrolledClient client, Configuration next) {
         Matcher name = OF_NODE.matcher(client.name());
         if (client.admin() || !name.matches()) {
@@ -170,11 +156,12 @@ public record Invitation(int node, long expires, boolean promotes) {
         }
         try {
             boolean allowed = hasJoined()
-                    ? next.equals(promoted(present.next()))
+                    ? next.equals(KeyEndings.recorded(present, promoted(present.next())))
                     : next.clients().stream()
                             .filter(client -> !present.clients().contains(client))
                             .findFirst()
                             .map(added -> tidied(joined(present.next(), changed.key(), added.key())))
+                            .map(expected -> KeyEndings.recorded(present, expected))
                             .equals(Optional.of(next));
             return allowed ? null : other;
         } catch (IllegalArgumentException e) {

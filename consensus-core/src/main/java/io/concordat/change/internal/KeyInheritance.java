@@ -11,7 +11,7 @@ import java.util.Optional;
 /** What a client key gets from the key that it replaces. A key without rights may do everything, so they must pass. */
 public final class KeyInheritance {
     /** The one right that a setting grants. */
-    private static final String LIMITER_KEYS = "limiter.keys";
+    public static final String LIMITER_KEYS = "limiter.keys";
 
     private KeyInheritance() {}
 

@@ -1,6 +1,7 @@
 package io.concordat.change.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.approval.internal.ConfigurationDifference;
 import io.concordat.bytes.Bytes;
@@ -84,22 +85,17 @@ class KeyInheritanceTest {
     }
 
     @Test
-    void anUnnamedKeyPassesItsRightsOnIfItsNodeIsKnownAndIsReportedOtherwise() {
+    void anUnnamedKeyPassesItsRightsOnIfItsNodeIsKnownAndIsAskedForOtherwise() {
         Configuration present = cluster(7, "", Invitation.ofNode(2, HEIR));
-        Map<Integer, Bytes> known = Map.of(1, key("old"));
-        Configuration next = Succession.replaced(MemberKeys.attributed(present, 1, known), OLD, LEARNER);
+        FounderKeys known = FounderKeys.NONE.with(Map.of(1, key("old")));
+        Configuration next = Succession.replaced(known.named(present, OLD), OLD, LEARNER);
 
         assertThat(next.rights(HEIR)).contains(READING);
-        assertThat(MemberKeys.untraced(present, next, known)).isEmpty();
-        assertThat(MemberKeys.untraced(present, Succession.replaced(present, OLD, LEARNER), Map.of()))
-                .containsExactly(1);
-    }
-
-    @Test
-    void aRestoredMemberKeepsItsRestriction() {
-        assertThat(MemberKeys.assigned(cluster(7, "member-d", new EnrolledClient("", HEIR, false)), OLD, HEIR)
-                        .rights(HEIR))
-                .contains(READING);
+        Roster founders = new Roster("raft", List.of(new ClusterMember(1, OLD.key(), true, "h1", 1, 2, "")));
+        known.requireKnown(present, next, founders);
+        assertThatThrownBy(() ->
+                        FounderKeys.NONE.requireKnown(present, Succession.replaced(present, OLD, LEARNER), founders))
+                .hasMessageContaining("does not know the client key of node 1");
     }
 
     @Test

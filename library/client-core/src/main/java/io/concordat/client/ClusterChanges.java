@@ -29,10 +29,10 @@ public interface ClusterChanges {
     ClusterChanges onProgress(Consumer<MemberProgress> listener);
 
     /**
-     * The cluster does not know which client key {@code concordat init} has written to the directory of which node. A
-     * change through the result that removes or replaces one of these nodes also revokes its key.
+     * A cluster that {@code init} or {@code restore} has made before release 0.16 does not know which client key is in
+     * the directory of which founder, and refuses to remove or replace such a node without that key.
      *
-     * @param keys public keys, by the number of their node
+     * @param keys public keys, by the number of their node; {@link Bytes#EMPTY} if the node has no valid key
      */
     ClusterChanges withClientKeysOfNodes(Map<Integer, Bytes> keys);
 
@@ -101,7 +101,7 @@ public interface ClusterChanges {
     /** Makes a learner a voter when it has caught up. The successor of a lost voter takes its place. */
     CompletableFuture<Configuration> promote(int node, Duration timeout);
 
-    /** The node may be stopped when this has completed. It may be the leader, and it may be dead. */
+    /** Also revokes its client key. The node may be the leader, or dead. Stop it when this has completed. */
     CompletableFuture<Configuration> remove(int node, Duration timeout);
 
     /** Promotes the learner {@code with} and removes {@code node} in one step. The name passes to the learner. */
@@ -125,7 +125,7 @@ public interface ClusterChanges {
     /** Enrols a key that may read and write everything. */
     CompletableFuture<Configuration> addUnrestrictedClient(EnrolledClient added, Duration timeout);
 
-    /** Nodes refuse the key from now on. Its sessions expire as usual, because their holders rely on their leases. */
+    /** Nodes refuse the key for good. Its sessions expire as usual, because their holders rely on their leases. */
     CompletableFuture<Configuration> revokeClient(Bytes key, Duration timeout);
 
     /**

@@ -7,6 +7,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.parts.Revisions;
 import io.concordat.change.internal.settings.PbftDefences;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
  *
  * @param id 16 random bytes, made by init
  * @param settings agreed keys that differ from their defaults
- * @param names of members and clients, by their keys. Only a cluster that has formed from a list of peers has any
+ * @param names of members and clients, by their keys; see also {@link #nameOfKeyOf}
  * @param revision of the engine, with which the cluster begins
  */
 public record ClusterFile(
@@ -47,6 +48,7 @@ public record ClusterFile(
         int revision) {
     public static final String NAME = "cluster.toml";
     private static final int LONGEST_SHOWN = 24;
+    private static final String OF_NODE = "@node-";
     private static final List<String> PLAIN =
             List.of("id", "protocol", "member", "clients", "admins", "group", "name", "settings");
 
@@ -293,8 +295,20 @@ public record ClusterFile(
     public List<EnrolledClient> enrolled() {
         return Stream.concat(clients.stream(), admins.stream())
                 .distinct()
-                .map(key -> new EnrolledClient(names().getOrDefault(key, ""), key, admins.contains(key)))
+                .map(this::enrolled)
                 .toList();
+    }
+
+    private EnrolledClient enrolled(Bytes key) {
+        String name = names().getOrDefault(key, "");
+        return name.matches(OF_NODE + "[1-9]\\d{0,8}") && !admins.contains(key)
+                ? Invitation.ofNode(Integer.parseInt(name.substring(OF_NODE.length())), key)
+                : new EnrolledClient(name, key, admins.contains(key));
+    }
+
+    /** The name in this file for the client key in the directory of {@code node}. No user can choose it. */
+    public static String nameOfKeyOf(int node) {
+        return OF_NODE + node;
     }
 
     /** The same cluster in another epoch, without its learners. */

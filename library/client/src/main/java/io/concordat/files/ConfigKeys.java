@@ -94,8 +94,8 @@ public final class ConfigKeys {
             ConfigKey.of(CLUSTER, TEXT, "services", "counter,lock,limiter")
                     .means("The services that run in the group main, separated by commas."),
             ConfigKey.of(CLUSTER, TEXT, "limiter.keys", "")
-                    .means("The public keys of the clients and administrators that may set rate limits,"
-                            + " separated by commas. By default, every key may set them."),
+                    .means("The public keys of the only clients and administrators that may set rate limits,"
+                            + " separated by commas. By default, the rights of a key decide."),
             ConfigKey.of(CLUSTER, TEXT, "groups", "")
                     .means("The groups other than main, separated by commas. Your program supplies their state"
                             + " machines: on every member, it calls Concordat.node(directory).host(name, machine)."),

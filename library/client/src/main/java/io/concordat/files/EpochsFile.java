@@ -79,24 +79,37 @@ public final class EpochsFile {
         }
     }
 
+    /** As {@link #read}, for a file of any name, which must exist. {@code first}: epoch 0 of a backup. */
+    public static EpochHistory readFile(Path file, EpochHistory first) {
+        try {
+            return parse(content(file, LARGEST + 1), file.toString(), first, "the backup");
+        } catch (IOException e) {
+            throw ConfigRefused.usage("cannot read " + file + ": " + FileErrors.describe(e), "a readable file");
+        }
+    }
+
     /** Reads the content of such a file. Throws {@link ConfigRefused}, which names {@code origin}. */
     public static EpochHistory parse(String text, String origin, ClusterFile first) {
+        return parse(text, origin, first.history(), ClusterFile.NAME);
+    }
+
+    private static EpochHistory parse(String text, String origin, EpochHistory first, String source) {
         Matcher head = HEAD.matcher(text);
         if (text.length() > LARGEST || !head.lookingAt()) {
             throw damaged(origin, "it is not in the format concordat-epochs 1, or larger than 64 MiB");
         }
-        if (!head.group(1).equals(first.id().toHex())) {
+        if (!head.group(1).equals(first.cluster().toHex())) {
             throw new ConfigRefused(
                     ErrorCode.WRONG_CLUSTER,
-                    origin + " belongs to cluster " + head.group(1) + ", and " + ClusterFile.NAME + " to "
-                            + first.id().toHex(),
+                    origin + " belongs to cluster " + head.group(1) + ", and " + source + " to "
+                            + first.cluster().toHex(),
                     "two files of one cluster");
         }
         try {
             ByteReader in = new ByteReader(Bytes.wrap(Base64.getMimeDecoder().decode(text.substring(head.end()))));
             EpochUpdate update = EpochUpdate.decode(in);
             in.end();
-            EpochHistory history = first.history().extend(update, new Ed25519Verifier());
+            EpochHistory history = first.extend(update, new Ed25519Verifier());
             if (history.epoch() != Long.parseLong(head.group(2))) {
                 throw damaged(origin, "its certificates end at epoch " + history.epoch());
             }

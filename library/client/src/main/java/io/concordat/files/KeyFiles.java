@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The keys of init have no names, so they are known only by their files in the directory of the cluster. */
+/** Finds the keys without names by their files in the directory of the cluster. */
 public final class KeyFiles {
     private final Path top;
     private final List<KeyFile> files = new ArrayList<>();
@@ -21,7 +21,7 @@ public final class KeyFiles {
     /** {@code node} is 0 outside the directory of a node. */
     private record KeyFile(Path path, int node, Bytes key) {}
 
-    /** Directories of another cluster do not count: after a restore, their keys are still enrolled. */
+    /** Directories of another cluster do not count: after a restore, their keys may still be enrolled. */
     public KeyFiles(Path directory, Bytes clusterId) {
         this.top = directory.toAbsolutePath().normalize();
         add(top.resolve(ClientFile.ADMIN), 0);

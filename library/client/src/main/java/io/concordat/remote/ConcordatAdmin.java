@@ -99,7 +99,9 @@ public final class ConcordatAdmin implements AutoCloseable {
         ClientResources resources = new ClientResources(cluster, identity, 1);
         ClientCore client = resources.newClientOfAllGroups();
         return new ConcordatAdmin(
-                new Connected(resources, client, new AtomicBoolean()), ChangeRequests.through(client), timeout);
+                new Connected(resources, client, new AtomicBoolean()),
+                ChangeRequests.through(client, cluster.first().enrolled()),
+                timeout);
     }
 
     /** With {@code cluster.toml} in the same directory, and a minute for each call. */

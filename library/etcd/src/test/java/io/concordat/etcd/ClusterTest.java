@@ -25,6 +25,7 @@ import io.concordat.etcd.internal.wire.Watch.WatchResponse;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.ClusterRestore;
 import io.concordat.node.Invitations;
+import io.concordat.node.JoinTerms;
 import io.concordat.node.JoinToken;
 import io.concordat.node.internal.launch.RunningNode;
 import io.concordat.node.internal.process.PortAllocator;
@@ -381,8 +382,12 @@ class ClusterTest {
         int port = PortAllocator.freeRun(10);
         try (ConcordatAdmin connected = ConcordatAdmin.connect(home.resolve("admin.toml"))) {
             ConcordatAdmin admin = connected.within(PATIENCE);
-            JoinToken token =
-                    Invitations.invite(admin, new MemberAddress("127.0.0.1", port, port + 1), PATIENCE, false);
+            JoinToken token = Invitations.invite(
+                    admin,
+                    new MemberAddress("127.0.0.1", port, port + 1),
+                    "",
+                    PATIENCE,
+                    JoinTerms.learner().unrestricted());
             Invitations.join(token, home.resolve("node-2"), Map.of(), PATIENCE);
             startNode(2);
             RawClient joined = new RawClient(port + 3);

@@ -73,6 +73,10 @@ public record ClusterInit(
         List<ClientFile> programs = keys.stream()
                 .map(node -> new ClientFile(Ed25519Key.generate(random), false))
                 .toList();
+        TreeMap<Bytes, String> names = new TreeMap<>();
+        for (int node = 1; node <= nodes; node++) {
+            names.put(programs.get(node - 1).key().publicKey(), ClusterFile.nameOfKeyOf(node));
+        }
         byte[] id = new byte[16];
         random.nextBytes(id);
         InitialSettings initial = InitialSettings.of(protocol, settingsOf(ConfigKey.Scope.CLUSTER), ofNodes(), nodes);
@@ -86,7 +90,7 @@ public record ClusterInit(
                 List.of(admin.key().publicKey()),
                 initial.groups(),
                 initial.agreed(),
-                new TreeMap<>(),
+                names,
                 Revisions.NEWEST);
         ConfigurationChecks.ofApprovals(cluster.settings(), 1);
         ConfigurationChecks.ofPriorities(cluster.settings(), cluster.roster());

@@ -7,7 +7,10 @@ import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.FounderKeys;
 import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.KeyEndings;
+import io.concordat.change.internal.KeyInheritance;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.parts.Threshold;
@@ -23,6 +26,7 @@ import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigRefused;
 import io.concordat.files.EpochsFile;
 import io.concordat.files.FileErrors;
+import io.concordat.files.KeyFiles;
 import io.concordat.files.NodeFile;
 import io.concordat.machine.internal.MachineOfType;
 import io.concordat.machine.internal.MachineVersions;
@@ -34,6 +38,8 @@ import io.concordat.node.internal.directory.NewHome;
 import io.concordat.node.internal.directory.NodeDirectory;
 import io.concordat.node.internal.restore.BorrowedStores;
 import io.concordat.node.internal.restore.FloorChoice;
+import io.concordat.node.internal.restore.KeptKeys;
+import io.concordat.node.internal.restore.LaterKeys;
 import io.concordat.node.internal.restore.LostKeys;
 import io.concordat.node.internal.restore.MemberCode;
 import io.concordat.node.internal.restore.MemberLogs;
@@ -79,6 +85,7 @@ public final class ClusterRecovery {
     private final Path home;
     private final SortedMap<String, Supplier<StateMachine>> machines = new TreeMap<>();
     private final List<String> lostKeys = new ArrayList<>();
+    private final List<String> keptKeys = new ArrayList<>();
     private final SortedMap<String, Long> until = new TreeMap<>();
     private ObjLongConsumer<String> progress = (group, index) -> {};
     private ObjIntConsumer<String> storeProgress = (group, percent) -> {};
@@ -141,6 +148,15 @@ public final class ClusterRecovery {
      */
     public ClusterRecovery dropKey(String nameOrKey) {
         lostKeys.add(nameOrKey);
+        return this;
+    }
+
+    /**
+     * Keeps a client key without a name, given in hex. A cluster that {@code init} has made before release 0.16 cannot
+     * tell such keys from those of its lost members, so they are left out otherwise.
+     */
+    public ClusterRecovery keepKey(String key) {
+        keptKeys.add(key);
         return this;
     }
 
@@ -255,10 +271,11 @@ public final class ClusterRecovery {
                     + " member with the previous code.");
         }
         ClusterMember self = directory.self(directory.epochs().known()).asVoter(true);
-        Configuration newest = new LostKeys(lostKeys).droppedFrom(survivor.configuration(), warnings);
+        Configuration known = withLaterKeys(survivor.configuration(), first);
+        Configuration newest = new LostKeys(lostKeys).droppedFrom(known, warnings);
+        Configuration admitted = admitted(newest.withEndedKeys(known, KeyEndings.lost(known, newest)), first, self);
         // PBFT needs four members, and only a running cluster can add them.
-        Configuration alone = Invitation.tidied(
-                MemberKeys.withoutThoseOfRemoved(newest, newest.withRoster(new Roster("raft", List.of(self)))));
+        Configuration alone = Invitation.tidied(admitted.withRoster(new Roster("raft", List.of(self))));
         List<EnrolledClient> clients = new ArrayList<>(alone.clients());
         // A further key would give one party a second approval.
         ClientFile admin = Threshold.isJoint(newest.settings()) || hasAdministrator(first, newest)
@@ -269,12 +286,13 @@ public final class ClusterRecovery {
         }
         ClientFile program =
                 hasRevokedKey(alone) ? new ClientFile(Ed25519Key.generate(new SecureRandom()), false) : null;
+        Configuration keyed = alone.withClients(clients);
         if (program != null) {
-            clients.add(new EnrolledClient("", program.key().publicKey(), false));
+            keyed = withProgramKey(keyed, self, program.key().publicKey());
         }
         long floor = new FloorChoice(Instant.now(), leastFloor, warnings).after(RestoreFloor.highestIn(newest));
         SuccessorCluster cluster = new SuccessorCluster(
-                alone.withClients(clients),
+                keyed,
                 floor,
                 SuccessorCluster.rightful(secret, newest, directory.epochs().known()));
         cluster.warnOfChanges(newest, warnings);
@@ -290,6 +308,41 @@ public final class ClusterRecovery {
         files.write();
         swap.commit(
                 first.id(), cluster.result(survivor.indexes()), directory.own().reserveBytes());
+    }
+
+    /** The directory of the whole cluster may prove revocations that this member has missed. */
+    private Configuration withLaterKeys(Configuration own, ClusterFile first) {
+        Path shared = HomeSwap.clusterDirectory(home, first.id().toHex());
+        Configuration later = shared == null
+                ? null
+                : EpochsFile.newest(List.of(shared), first).configuration();
+        return later != null && later.epoch() > own.epoch() ? LaterKeys.appliedTo(own, later) : own;
+    }
+
+    /** Without the keys of the other members. Files tell which they are where an old configuration does not. */
+    private Configuration admitted(Configuration newest, ClusterFile first, ClusterMember self) {
+        Path shared = HomeSwap.clusterDirectory(home, first.id().toHex());
+        KeyFiles files = new KeyFiles(shared == null ? home : shared, first.id());
+        FounderKeys founders = new FounderKeys(first.enrolled(), files.ofNodes());
+        Configuration named = newest;
+        for (ClusterMember member : newest.roster().members()) {
+            named = founders.named(named, member);
+        }
+        List<String> kept = new ArrayList<>(keptKeys);
+        named.clients().stream()
+                .filter(client -> client.name().isEmpty()
+                        && ClientFile.NAME.equals(files.paths().get(client.key())))
+                .forEach(client -> kept.add(client.key().toHex()));
+        List<ClusterMember> unnamed = first.roster().members().stream()
+                .filter(founder -> !first.names().containsValue(ClusterFile.nameOfKeyOf(founder.node())))
+                .toList();
+        return new KeptKeys(true, kept).among(named, unnamed, self.node(), warnings);
+    }
+
+    /** The member may still have a key, whose file it has lost. */
+    private static Configuration withProgramKey(Configuration alone, ClusterMember self, Bytes key) {
+        Bytes earlier = MemberKeys.of(alone, self).orElse(Bytes.EMPTY);
+        return Invitation.tidied(KeyInheritance.replaced(alone, earlier, Invitation.ofNode(self.node(), key)));
     }
 
     private ReplayedNode replay(MemberLogs logs, EpochFiles epochs, BorrowedStores borrowed) throws IOException {

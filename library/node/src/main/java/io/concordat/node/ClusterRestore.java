@@ -1,14 +1,17 @@
 package io.concordat.node;
 
+import io.concordat.approval.internal.ConfigurationFacts;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.Right;
 import io.concordat.change.Roster;
+import io.concordat.change.internal.ApprovalRules;
 import io.concordat.change.internal.ClientRights;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.FrameLimits;
 import io.concordat.change.internal.GroupRules;
-import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.Succession;
@@ -36,6 +39,8 @@ import io.concordat.node.internal.code.ConfigurationChecks;
 import io.concordat.node.internal.directory.InitialSettings;
 import io.concordat.node.internal.restore.BackupSnapshots;
 import io.concordat.node.internal.restore.FloorChoice;
+import io.concordat.node.internal.restore.KeptKeys;
+import io.concordat.node.internal.restore.LaterKeys;
 import io.concordat.node.internal.restore.SuccessorCluster;
 import io.concordat.node.internal.restore.SuccessorDirectory;
 import io.concordat.node.internal.restore.UnfinishedRestore;
@@ -48,9 +53,11 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,10 +67,11 @@ import org.jspecify.annotations.Nullable;
  * ClusterRestore.from(Path.of("c.backup")).set("jvm.heap", "2GiB").into(Path.of("c2"));
  * }</pre>
  *
- * <p>The cluster gets a new id and new member keys, and all sessions end. Enrolled clients keep their keys and need the
- * new {@code cluster.toml}. Unless they are set here, protocol, settings and the addresses of the voters are those of
- * the backup. No state machine is needed. Stop the old cluster and wait for its leases to end before the new one
- * starts. Not thread-safe.
+ * <p>The cluster gets a new id and new member keys, and all sessions end. A backup cannot know later revocations, so
+ * old keys are admitted only by {@link #epochs}, {@link #keepKey} or {@link #keepAllKeys}, and those of members never.
+ * Clients need the new {@code cluster.toml}. Unless they are set here, protocol, settings and the addresses of the
+ * voters are those of the backup. No state machine is needed. Stop the old cluster and wait for its leases to end
+ * before the new one starts. Not thread-safe.
  */
 public final class ClusterRestore {
     private static final int USUAL_PORT = 7400;
@@ -74,6 +82,9 @@ public final class ClusterRestore {
     private @Nullable Integer basePort;
     private @Nullable Integer nodes;
     private @Nullable Path secret;
+    private @Nullable Path epochs;
+    private final List<String> keptKeys = new ArrayList<>();
+    private boolean keepsAllKeys;
     private long leastFloor;
     private Consumer<String> warnings = Logs.of(ClusterRestore.class)::warn;
     private Clock clock = Clock.systemUTC();
@@ -118,6 +129,29 @@ public final class ClusterRestore {
     }
 
     /**
+     * Admits the clients and administrators that the old cluster had last, with their last rights and {@code
+     * admin.approvals}. The keys that it has revoked can never be enrolled in the new cluster.
+     *
+     * @param newest the newest file {@code epochs} of any member or administrator of the old cluster
+     */
+    public ClusterRestore epochs(Path newest) {
+        epochs = newest;
+        return this;
+    }
+
+    /** Admits the key of a client or an administrator, by its name or in hex, with its rights. */
+    public ClusterRestore keepKey(String nameOrKey) {
+        keptKeys.add(nameOrKey);
+        return this;
+    }
+
+    /** Admits the clients and administrators of the backup. Without {@link #epochs}, that undoes later revocations. */
+    public ClusterRestore keepAllKeys() {
+        keepsAllKeys = true;
+        return this;
+    }
+
+    /**
      * Fences and revisions continue above {@code least}, also if the wall clock in microseconds is lower. It is needed
      * if this clock is behind, or if an earlier restore has run under a clock that was ahead.
      */
@@ -152,7 +186,8 @@ public final class ClusterRestore {
      * Writes {@code directory}, which is new or empty, in the layout of {@code concordat init}. It has no
      * {@code admin.toml} if changes need several administrators.
      *
-     * @throws ConfigRefused if the backup is damaged or an option is wrong; then nothing was written
+     * @throws ConfigRefused if the backup is damaged, an option is wrong, or fewer administrators are admitted than
+     *     {@code admin.approvals} requires; then nothing was written
      */
     public RestoredCluster into(Path directory) throws IOException {
         UnfinishedRestore.clear(directory);
@@ -164,23 +199,24 @@ public final class ClusterRestore {
             Configuration saved = Succession.atHome(backup.configuration(), past);
             ClusterInit layout = layout(directory, saved);
             Settings given = Settings.of(layout.settingsOf(ConfigKey.Scope.NODE));
-            Configuration wanted = wanted(saved, layout);
+            Configuration newest = epochs == null ? saved : LaterKeys.appliedTo(saved, LaterKeys.read(epochs, past));
+            List<ClusterMember> founders = past.roster(0).members().stream()
+                    .filter(founder -> MemberKeys.of(saved, founder).isEmpty())
+                    .toList();
+            List<String> leftOut = new ArrayList<>();
+            Configuration admitted =
+                    new KeptKeys(keepsAllKeys || epochs != null, keptKeys).among(newest, founders, 0, leftOut::add);
+            Configuration wanted = wanted(admitted, layout);
+            requireAdministrators(wanted, newest);
             Settings own = InitialSettings.ofNewMember(HeapDemand.of(wanted), given);
             ConfigurationChecks.ofFrames(frames(wanted), frames(saved));
 
             SortedMap<Path, ClientFile> clients = clients(layout.nodes(), wanted.settings());
-            List<EnrolledClient> enrolled = new ArrayList<>(wanted.clients());
-            clients.values()
-                    .forEach(each ->
-                            enrolled.add(new EnrolledClient("", each.key().publicKey(), each.admin())));
-            Configuration keyed = wanted.withClients(enrolled);
-            for (ClusterMember member : wanted.roster().members()) {
-                ClientFile program = Objects.requireNonNull(clients.get(SuccessorDirectory.clientFile(member.node())));
-                keyed = MemberKeys.assigned(keyed, member, program.key().publicKey());
-            }
+            Configuration keyed = withNewKeys(wanted, clients, saved, newest);
             SuccessorCluster cluster =
-                    new SuccessorCluster(keyed, floor(backup.head()), SuccessorCluster.rightful(secret, saved, past));
-            cluster.warnOfChanges(saved, warnings);
+                    new SuccessorCluster(keyed, floor(backup.head()), SuccessorCluster.rightful(secret, newest, past));
+            leftOut.forEach(warnings);
+            cluster.warnOfChanges(newest, warnings);
 
             return OutputDirectory.fill(directory, () -> {
                 ClusterInit.requireNew(directory);
@@ -195,6 +231,44 @@ public final class ClusterRestore {
                 return cluster.result(indexes);
             });
         }
+    }
+
+    /** Where one administrator decides, the restore adds one. */
+    private static void requireAdministrators(Configuration wanted, Configuration old) {
+        int needed = Threshold.of(wanted.settings());
+        int admitted = ApprovalRules.administrators(wanted).size();
+        if (needed > 1 && admitted < needed) {
+            throw ConfigRefused.usage(
+                    Threshold.KEY + " is " + needed + ", but the new cluster would admit " + admitted
+                            + " of the administrators " + ConfigurationFacts.names(ApprovalRules.administrators(old))
+                            + "; nothing was written",
+                    "--epochs with the newest such file, --keep-key for enough administrators, or a lower "
+                            + Threshold.KEY + " with --set");
+        }
+    }
+
+    /** Enrols the keys of the new files. That of a member gets the rights of the voter whose place it takes. */
+    private static Configuration withNewKeys(
+            Configuration wanted, SortedMap<Path, ClientFile> clients, Configuration saved, Configuration newest) {
+        List<EnrolledClient> enrolled = new ArrayList<>(wanted.clients());
+        Stream.of(ClientFile.ADMIN, ClientFile.NAME)
+                .flatMap(name -> Stream.ofNullable(clients.get(Path.of(name))))
+                .forEach(each -> enrolled.add(new EnrolledClient("", each.key().publicKey(), each.admin())));
+        Configuration keyed = wanted.withClients(enrolled).withRevision(Revisions.NEWEST);
+        for (ClusterMember member : wanted.roster().members()) {
+            ClientFile program = Objects.requireNonNull(clients.get(SuccessorDirectory.clientFile(member.node())));
+            Bytes key = program.key().publicKey();
+            Optional<List<Right>> rights = saved.roster().voters().stream()
+                    .skip(member.node() - 1L)
+                    .findFirst()
+                    .flatMap(old -> {
+                        Configuration last = MemberKeys.of(newest, old).isPresent() ? newest : saved;
+                        return MemberKeys.of(last, old).flatMap(last::rights);
+                    });
+            keyed = MemberKeys.enrolled(keyed, member, key);
+            keyed = rights.isPresent() ? keyed.withRights(key, rights.get()) : keyed;
+        }
+        return keyed;
     }
 
     private static FrameLimits frames(Configuration of) {
@@ -275,12 +349,9 @@ public final class ClusterRestore {
         // A chosen value, such as off, prevails.
         chosen.keySet().retainAll(PbftDefences.KEYS);
         Configuration first = Configuration.first(
-                roster,
-                Invitation.withoutNodeNumbers(saved.clients()),
-                saved.groups(),
-                ConfigKeys.changed(defended, chosen),
-                saved.revision());
-        return ClientRights.carried(saved, GroupRules.typesCarried(saved, first));
+                roster, saved.clients(), saved.groups(), ConfigKeys.changed(defended, chosen), saved.revision());
+        return ClientRights.carried(saved, GroupRules.typesCarried(saved, first))
+                .withEndedKeys(saved, List.of());
     }
 
     /** A backup holds no private key, so the identities that {@code init} writes are drawn anew. */

@@ -27,7 +27,8 @@ import java.util.Map;
  * Adds a machine to a running cluster. No private key of the new node leaves its machine.
  *
  * <pre>{@code
- * String token = Invitations.invite(admin, new MemberAddress("n4", 7400, 7401), Duration.ofHours(1), true).text();
+ * MemberAddress at = new MemberAddress("n4", 7400, 7401);
+ * String token = Invitations.invite(admin, at, "", Duration.ofHours(1), JoinTerms.voter().unrestricted()).text();
  * // on n4:
  * Invitations.join(JoinToken.parse(token), directory, Map.of(), Duration.ofMinutes(1));
  * Node node = Concordat.node(directory).start();
@@ -49,7 +50,8 @@ public final class Invitations {
     /**
      * Adds a learner at {@code address}, and returns the token with which a machine becomes that learner. It replaces
      * an unused token for this address. At the address of a voter that does not answer, the learner is its successor:
-     * its promotion removes that voter. Throws {@link ClientException}.
+     * its promotion removes that voter. Its client key has no rights, or those of that voter; {@link JoinTerms} name
+     * others. Throws {@link ClientException}.
      *
      * @param valid from one second to 30 days
      * @param promote whether the node makes itself a voter when it has caught up
@@ -68,7 +70,7 @@ public final class Invitations {
         return invite(admin, address, name, valid, promote ? JoinTerms.voter() : JoinTerms.learner());
     }
 
-    /** As above, for a member that may be restricted. */
+    /** As above, for a member whose program or etcd port needs rights. */
     public static JoinToken invite(
             ConcordatAdmin admin, MemberAddress address, String name, Duration valid, JoinTerms terms) {
         if (valid.toSeconds() < 1 || valid.compareTo(LONGEST) > 0) {

@@ -416,7 +416,11 @@ class ClusterRecoveryTest {
         recovery(home.resolve("a")).secret(secret).onWarning(warnings::add).run();
         assertThat(warnings).isEmpty();
 
-        ClusterRestore.from(backup).secret(secret).onWarning(warnings::add).into(home.resolve("again"));
+        ClusterRestore.from(backup)
+                .keepAllKeys()
+                .secret(secret)
+                .onWarning(warnings::add)
+                .into(home.resolve("again"));
         Bytes added = ClientFile.read(home.resolve("again/client.toml")).key().publicKey();
         assertThat(warnings).singleElement().asString().endsWith("are unrestricted: " + added.toHex() + ".");
     }

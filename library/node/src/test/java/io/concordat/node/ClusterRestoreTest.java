@@ -113,11 +113,14 @@ class ClusterRestoreTest {
     }
 
     @Test
-    void fencesGrowWhenOneBackupIsRestoredTwiceAndOldClientKeysStayValid() throws Exception {
+    void fencesGrowWhenOneBackupIsRestoredTwiceAndKeptClientKeysStayValid() throws Exception {
         long fence = 0;
         long ticket = 0;
         for (String name : List.of("first", "second")) {
-            ClusterRestore.from(saved).basePort(PortAllocator.freeRun(10)).into(home.resolve(name));
+            ClusterRestore.from(saved)
+                    .keepAllKeys()
+                    .basePort(PortAllocator.freeRun(10))
+                    .into(home.resolve(name));
             try (TicketCluster again = new TicketCluster(home.resolve(name)).startAll();
                     ConcordatClient old = again.connect(shared.resolve("c/client.toml"))) {
                 assertThat(TicketCluster.add(old.group("main"), 1)).isEqualTo(8);
@@ -282,8 +285,8 @@ class ClusterRestoreTest {
             assertThat(Invitations.join(token, again.home(2), Map.of(), patience)
                             .node())
                     .isEqualTo(2);
-            assertThat(restored).extracting(EnrolledClient::name).containsOnly("");
-            try (ConcordatClient program = again.connect(home.resolve("c/node-2/client.toml"))) {
+            assertThat(restored).extracting(EnrolledClient::name).containsOnly("", "joined node-1");
+            try (ConcordatClient program = again.connect(again.home(1).resolve("client.toml"))) {
                 assertThat(TicketCluster.add(program.group("main"), 1)).isEqualTo(1);
             }
         }

@@ -8,16 +8,23 @@ import io.concordat.api.Outcome;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.EnrolledClient;
 import io.concordat.change.Right;
+import io.concordat.files.ClusterFile;
 import io.concordat.remote.ClientLines;
 import io.concordat.remote.ConcordatAdmin;
 import io.concordat.remote.ConcordatClient;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.counter.CounterMessages;
 import io.concordat.services.counter.CounterMessages.CounterCommand;
+import io.concordat.services.limiter.LimiterMessages.LimiterReply;
+import io.concordat.services.limiter.LimiterMessages.LimiterRequest;
+import io.concordat.services.limiter.LimiterMessages.LimiterRequest.Renew;
 import io.concordat.services.limiter.RateLimit;
+import io.concordat.services.limiter.internal.Hits;
+import io.concordat.services.limiter.internal.Lease;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -120,11 +127,64 @@ class RightsTest {
             admin.backup(backup);
         }
         Path again = home.resolve("again");
-        ClusterRestore.from(backup).set("protocol", "raft").nodes(1).into(again);
+        ClusterRestore.from(backup)
+                .keepKey("shop")
+                .set("protocol", "raft")
+                .nodes(1)
+                .into(again);
         try (TicketCluster restored = new TicketCluster(again).startAll();
                 ConcordatClient client = connect(shop, restored.directory)) {
             Group main = client.group("main");
             assertThat(List.of(add(main, "a/1"), add(main, "b/1"))).containsExactly(REFUSED, "ok");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,ok", "11,WRONG_IDENTITY"})
+    void fromRevisionElevenOnTakingTokensGivesNoRightToTheirLimit(int revision, String expected) throws Exception {
+        try (PortCluster cluster = new PortCluster(home.resolve("c"), "raft", 1, Map.of("log.sync", "false"))) {
+            Path file = cluster.home(1).resolve(ClusterFile.NAME);
+            Files.writeString(
+                    file, ClusterFile.read(file).withRevision(revision).write());
+            cluster.startAll();
+            String tenant = cluster.admin.addClient(
+                    "tenant", List.of(Right.write("main", "limiter/"), Right.write("main", "rate-limits/own/")));
+            try (ConcordatClient client = connect(tenant, cluster.directory);
+                    ConcordatClient operator = ConcordatClient.connect(cluster.directory.resolve("client.toml"))) {
+                operator.limits()
+                        .store("api/*", RateLimit.of(2, Duration.ofHours(1)))
+                        .join();
+                assertThat(client.limits().take("api/a", 2).join().allowed()).isTrue();
+                ServiceLink limiter = ServiceLink.of(client.group("main")).service("limiter");
+                RateLimit high = RateLimit.of(1_000, Duration.ofSeconds(1));
+                limiter.submit(new Hits(Hits.Kind.REFUND, Bytes.utf8("api/a"), 2, null).encode())
+                        .join()
+                        .orThrow();
+                assertThat(client.limits().take("api/a", 1).join().allowed()).isEqualTo(expected.equals("ok"));
+
+                assertThat(waysToALimit(limiter, "api/b", high)).containsOnly(expected);
+                assertThat(waysToALimit(limiter, "own/b", high)).containsOnly("ok");
+            }
+        }
+    }
+
+    private static List<String> waysToALimit(ServiceLink limiter, String text, RateLimit limit) throws Exception {
+        Bytes name = Bytes.utf8(text);
+        Renew renew = new Renew(Bytes.wrap(new byte[16]), 1, List.of(new Renew.Share(name, 0, 0, 1, limit)));
+        List<String> codes = new ArrayList<>();
+        for (Bytes request : List.of(
+                new LimiterRequest.Store(name, limit).encode(),
+                new LimiterRequest.Store(Bytes.utf8(text + "*"), null).encode(),
+                new LimiterRequest.Take(name, 1, limit).encode(),
+                renew.encode(),
+                Lease.encode(renew))) {
+            LimiterReply reply =
+                    LimiterReply.decode(limiter.submit(request).join().orThrow());
+            codes.add(
+                    reply instanceof LimiterReply.Refused refused
+                            ? refused.code().name()
+                            : "ok");
+        }
+        return codes;
     }
 }

@@ -370,6 +370,11 @@ public final class Services implements StateMachine {
         }
 
         @Override
+        public boolean has(Access access) {
+            return command().has(access);
+        }
+
+        @Override
         public Optional<String> clientName() {
             return command().clientName();
         }

@@ -22,8 +22,8 @@ final class Membership {
     Member add(boolean votes, int choice) throws Exception {
         int port = site.freePort();
         boolean promotesItself = votes && choice % 2 == 0;
-        Member member =
-                join("member add --host 127.0.0.1 --base-port " + port + (promotesItself ? " --promote" : ""), port);
+        Member member = join(
+                "member add --all --host 127.0.0.1 --base-port " + port + (promotesItself ? " --promote" : ""), port);
         if (votes && !promotesItself) {
             site.command("member promote " + member);
         }

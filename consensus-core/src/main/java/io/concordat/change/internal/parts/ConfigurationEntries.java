@@ -11,13 +11,15 @@ import java.util.TreeMap;
  * and check its digest. They refuse another format and further bytes, but keep texts with names that they do not know.
  * So a new part can only be such a text. No other class knows its name, and no setting can have that name.
  */
-public record ConfigurationEntries(Settings settings, RightsTable rights, GroupRegistry registry, GroupEpochs epochs) {
+public record ConfigurationEntries(
+        Settings settings, RightsTable rights, GroupRegistry registry, GroupEpochs epochs, EndedKeys ended) {
     private static final String RIGHTS = "clients.rights";
     private static final String REGISTRY = "groups.registry";
     private static final String EPOCHS = "groups.epochs";
+    private static final String ENDED = "keys.ended";
 
     public ConfigurationEntries {
-        for (String name : List.of(RIGHTS, REGISTRY, EPOCHS)) {
+        for (String name : List.of(RIGHTS, REGISTRY, EPOCHS, ENDED)) {
             if (settings.values().containsKey(name)) {
                 throw new IllegalArgumentException(name + " is no setting");
             }
@@ -36,6 +38,9 @@ public record ConfigurationEntries(Settings settings, RightsTable rights, GroupR
         if (!epochs.equals(GroupEpochs.NONE)) {
             texts.put(EPOCHS, epochs.encode());
         }
+        if (!ended.equals(EndedKeys.NONE)) {
+            texts.put(ENDED, ended.encode());
+        }
         return texts;
     }
 
@@ -45,10 +50,12 @@ public record ConfigurationEntries(Settings settings, RightsTable rights, GroupR
         RightsTable rights = RightsTable.decode(Objects.requireNonNullElse(settings.remove(RIGHTS), ""));
         String registry = settings.remove(REGISTRY);
         String epochs = settings.remove(EPOCHS);
+        EndedKeys ended = EndedKeys.decode(Objects.requireNonNullElse(settings.remove(ENDED), ""));
         return new ConfigurationEntries(
                 new Settings(settings),
                 rights,
                 registry == null ? GroupRegistry.NONE : GroupRegistry.decode(registry),
-                epochs == null ? GroupEpochs.NONE : GroupEpochs.decode(epochs));
+                epochs == null ? GroupEpochs.NONE : GroupEpochs.decode(epochs),
+                ended);
     }
 }

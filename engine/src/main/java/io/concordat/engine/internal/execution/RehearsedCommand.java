@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.execution;
 
+import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.internal.EngineCall;
 import io.concordat.batch.Batch;
@@ -67,6 +68,11 @@ public final class RehearsedCommand implements Command, EngineCall {
     @Override
     public Bytes clientKey() {
         return place.clientKey;
+    }
+
+    @Override
+    public boolean has(Access access) {
+        return epoch.rights.refusal(clientKey(), () -> access) == null;
     }
 
     @Override

@@ -5,7 +5,9 @@ import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.change.internal.parts.ServiceRights;
 import io.concordat.client.internal.Futures;
+import io.concordat.error.ErrorCode;
 import io.concordat.services.ServiceLink;
 import io.concordat.services.internal.ClusterLink;
 import io.concordat.services.internal.NameLimit;
@@ -151,8 +153,12 @@ public final class LimiterClient {
         try {
             LimiterReply reply = LimiterReply.decode(outcome.orThrow());
             if (reply instanceof LimiterReply.Refused refused) {
-                throw new OutcomeException(new Outcome.Refused(
-                        refused.code().name(), NameLimit.of(link).explain(refused.code(), Bytes.utf8(name))));
+                String why = refused.code() == ErrorCode.WRONG_IDENTITY
+                        ? "this key may not store, remove or supply a limit for '" + name + "'; that needs"
+                                + " the right to write under " + ServiceRights.RATE_LIMITS
+                                + ", or a place in limiter.keys if that is set"
+                        : NameLimit.of(link).explain(refused.code(), Bytes.utf8(name));
+                throw new OutcomeException(new Outcome.Refused(refused.code().name(), why));
             }
             return reply;
         } catch (MalformedException e) {

@@ -10,7 +10,9 @@ import io.concordat.change.Right;
 import io.concordat.change.internal.ApprovalRules;
 import io.concordat.change.internal.ClientRights;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.FounderKeys;
 import io.concordat.change.internal.Invitation;
+import io.concordat.change.internal.KeyEndings;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.NodeOperations;
@@ -59,6 +61,7 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,11 +72,11 @@ public final class ChangeRequests implements ClusterChanges {
     private final ClientCore client;
     private final ClientContext context;
     private final Consumer<MemberProgress> progress;
-    private final Map<Integer, Bytes> clientKeys;
+    private final FounderKeys clientKeys;
     private final Duration forOpen;
 
     private ChangeRequests(
-            ClientCore client, Consumer<MemberProgress> progress, Map<Integer, Bytes> clientKeys, Duration forOpen) {
+            ClientCore client, Consumer<MemberProgress> progress, FounderKeys clientKeys, Duration forOpen) {
         this.client = client;
         this.context = client.context;
         this.progress = progress;
@@ -86,12 +89,17 @@ public final class ChangeRequests implements ClusterChanges {
      * of all groups.
      */
     public static ChangeRequests through(ClientCore client) {
+        return through(client, List.of());
+    }
+
+    /** As above. {@code first}: the clients of epoch 0, which no certificate names. */
+    public static ChangeRequests through(ClientCore client, List<EnrolledClient> first) {
         if (client.history().group() != client.context.setup.group()) {
             throw new IllegalArgumentException(
                     "changes of the cluster need a client of group 0, but this is a client of group "
                             + client.context.setup.group());
         }
-        return new ChangeRequests(client, member -> {}, Map.of(), Duration.ZERO);
+        return new ChangeRequests(client, member -> {}, new FounderKeys(first, Map.of()), Duration.ZERO);
     }
 
     @Override
@@ -105,7 +113,7 @@ public final class ChangeRequests implements ClusterChanges {
 
     @Override
     public ClusterChanges withClientKeysOfNodes(Map<Integer, Bytes> keys) {
-        return new ChangeRequests(client, progress, Map.copyOf(keys), forOpen);
+        return new ChangeRequests(client, progress, clientKeys.with(keys), forOpen);
     }
 
     @Override
@@ -210,18 +218,7 @@ public final class ChangeRequests implements ClusterChanges {
     private CompletableFuture<Configuration> change(
             BiFunction<Configuration, Survey, Configuration> edit, Duration timeout) {
         long deadline = context.deadline(timeout);
-        Set<Integer> warned = new TreeSet<>();
-        FirstMove steps = new FirstMove((next, survey) -> {
-            Configuration edited = completed(next, edit.apply(next, survey), survey);
-            if (warned.addAll(MemberKeys.untraced(next, edited, clientKeys))) {
-                Logs.of(ClusterChanges.class)
-                        .warn(
-                                "The client keys of the nodes {} are unknown, so they are not revoked, and no successor"
-                                        + " inherits their rights. Check the keys with `concordat client ls`.",
-                                warned);
-            }
-            return edited;
-        });
+        FirstMove steps = new FirstMove((next, survey) -> completed(next, edit.apply(next, survey), survey));
         CompletableFuture<Configuration> first = run(timeout, steps);
         CompletableFuture<Configuration> result = new CompletableFuture<>();
         Futures.whenDone(result, () -> first.cancel(false));
@@ -241,8 +238,24 @@ public final class ChangeRequests implements ClusterChanges {
                 PbftDefences.following(before.roster(), edited), survey, context.clock.wallMillis());
         Configuration ended =
                 Succession.ended(before.roster(), ApprovalRules.withoutBearerKeys(before, floored), survey.history());
-        return Invitation.tidied(
-                MemberKeys.withoutThoseOfRemoved(before, MemberKeys.attributed(before, ended, clientKeys)));
+        clientKeys.requireKnown(before, ended, survey.history().roster(0));
+        Configuration named = MemberKeys.inheritedByInvited(before, clientKeys.namedIfLeaving(before, ended));
+        Configuration tidied = Invitation.tidied(MemberKeys.withoutThoseOfRemoved(before, named));
+        MemberKeys.requireStillTraced(before, tidied);
+        String revived = KeyEndings.revival(before, tidied, key -> wasInEarlierEpoch(key, survey.history()));
+        if (revived != null) {
+            throw new IllegalArgumentException(revived);
+        }
+        return KeyEndings.recorded(before, tidied);
+    }
+
+    /** Before engine revision 11 no configuration lists the ended keys, but these are known without a list. */
+    private boolean wasInEarlierEpoch(Bytes key, EpochHistory history) {
+        return (history.epoch() > 0 && clientKeys.isOfFirstEpoch(key))
+                || LongStream.range(0, history.epoch())
+                        .mapToObj(history::roster)
+                        .flatMap(roster -> roster.members().stream())
+                        .anyMatch(member -> member.key().equals(key));
     }
 
     @Override
@@ -330,7 +343,8 @@ public final class ChangeRequests implements ClusterChanges {
             }
             return next.roster()
                     .member(node)
-                    .map(old -> Succession.replaced(MemberKeys.attributed(next, node, clientKeys), old, successor))
+                    .map(old -> Succession.replaced(
+                            MemberKeys.inherited(clientKeys.named(next, old), old, successor), old, successor))
                     .orElseGet(() -> without(next.withMember(successor.asVoter(true)), node));
         };
         return change(replace, timeout);

@@ -191,7 +191,9 @@ public final class Forming implements AutoCloseable {
                 ? "`concordat member add " + options + "`"
                 : "`concordat member replace " + self.name() + "` if `concordat member ls` lists that name,"
                         + " and otherwise with `concordat member add --promote " + options + "`";
-        return reasons + ". An administrator admits this node with " + admission + ". Then run `concordat join TOKEN "
+        return reasons + ". An administrator admits this node with " + admission
+                + "; `member add` also needs the rights of"
+                + " this node's program, such as --all. Then run `concordat join TOKEN "
                 + directory.home() + "` here";
     }
 

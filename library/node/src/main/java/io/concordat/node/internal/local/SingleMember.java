@@ -5,6 +5,7 @@ import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
+import io.concordat.change.internal.FounderKeys;
 import io.concordat.change.internal.UpgradeRisks;
 import io.concordat.client.ClientException;
 import io.concordat.client.UpgradePlan;
@@ -37,6 +38,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
@@ -110,7 +112,14 @@ public final class SingleMember {
             next = next.withGroup(group.with(List.of(), List.of(machines.newest(group.name()))));
         }
         ClusterMember self = present.roster().members().get(0);
-        return address == null ? next : next.withMember(self.at(address.host(), address.port(), address.port() + 1));
+        if (address == null) {
+            return next;
+        }
+        // The program's key moves to the member's client.toml, and then ends with that member.
+        return FounderKeys.NONE
+                .with(Map.of(self.node(), local.first().clients().get(0)))
+                .named(next, self)
+                .withMember(self.at(address.host(), address.port(), address.port() + 1));
     }
 
     private void change(LocalMember member, @Nullable HostAddress address) throws StartRefused {

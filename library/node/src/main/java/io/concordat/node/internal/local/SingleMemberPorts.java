@@ -1,7 +1,9 @@
 package io.concordat.node.internal.local;
 
 import io.concordat.api.StateMachine;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
@@ -70,7 +72,13 @@ public final class SingleMemberPorts {
         ClusterFile first = local.first();
         Ed25519Key key = cluster.key(SingleMemberFile.MEMBER);
         NodeEntry self = new NodeEntry(SingleMemberFile.MEMBER, at.host(), at.port(), at.port() + 1, key.publicKey());
-        ClusterFile withPorts = first.withNodes(List.of(self));
+        Ed25519Key program = Ed25519Key.ofSeed(cluster.clientSeed());
+        TreeMap<Bytes, String> names = new TreeMap<>();
+        // A release without that revision would show this name to state machines.
+        if (first.revision() >= Revisions.ENDED_KEYS) {
+            names.put(program.publicKey(), ClusterFile.nameOfKeyOf(SingleMemberFile.MEMBER));
+        }
+        ClusterFile withPorts = first.withNodes(List.of(self)).withNames(names);
         // The limits stay, because the logs were executed under them.
         long heap = new HeapDemand(first.settings(), first.groups().size()).heap();
         Map<String, String> own = heap > ConfigKeys.bytes(Settings.NONE, "jvm.heap")
@@ -78,7 +86,7 @@ public final class SingleMemberPorts {
                 : Map.of();
         new NewHome(home, withPorts)
                 .secret(NodeFile.KEY_FILE, key.pem())
-                .secret(ClientFile.NAME, new ClientFile(Ed25519Key.ofSeed(cluster.clientSeed()), false).write())
+                .secret(ClientFile.NAME, new ClientFile(program, false).write())
                 .secret(ClientFile.ADMIN, new ClientFile(Ed25519Key.ofSeed(cluster.adminSeed()), true).write())
                 .nodeFile(new NodeFile(SingleMemberFile.MEMBER, Settings.of(own)).write())
                 .write();

@@ -11,6 +11,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.ClientRights;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.GroupRules;
+import io.concordat.change.internal.Invitation;
 import io.concordat.change.internal.RestoreFloor;
 import io.concordat.change.internal.UpgradeRisks;
 import io.concordat.change.internal.parts.Revisions;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster that continues the state of another one. It has a new id and new member keys, so no old member can join it
- * and no old signature counts in it. Groups, settings and the keys of clients stay.
+ * and no old signature counts in it. Groups, settings and the given keys of clients stay.
  */
 public final class SuccessorCluster {
     private final SortedMap<Integer, Ed25519Key> keys = new TreeMap<>();
@@ -91,7 +92,8 @@ public final class SuccessorCluster {
                         highest, clients(wanted, Bytes.wrap(id), secret), groups, Settings.of(agreed), Revisions.NEWEST)
                 .withRoster(roster);
         this.next = RestoreFloor.keptIn(
-                ClientRights.carried(wanted, GroupRules.typesCarried(wanted, origin.next())), floor);
+                        ClientRights.carried(wanted, GroupRules.typesCarried(wanted, origin.next())), floor)
+                .withEndedKeys(wanted, List.of());
         if (next.encode().length() > Configuration.MAX_BYTES) {
             throw ConfigRefused.usage("there is no room for the keys of further clients", "fewer nodes");
         }
@@ -108,7 +110,7 @@ public final class SuccessorCluster {
                         new TreeMap<>(),
                         Revisions.OLDEST)
                 .at(origin)
-                .withNames(names(members));
+                .withNames(names(members, wanted.clients()));
         this.floor = floor;
     }
 
@@ -136,8 +138,11 @@ public final class SuccessorCluster {
         return clients;
     }
 
-    private static SortedMap<Bytes, String> names(List<ClusterMember> members) {
+    private static SortedMap<Bytes, String> names(List<ClusterMember> members, List<EnrolledClient> clients) {
         SortedMap<Bytes, String> names = new TreeMap<>();
+        clients.stream()
+                .filter(client -> client.equals(Invitation.ofNode(Invitation.nodeOf(client), client.key())))
+                .forEach(client -> names.put(client.key(), ClusterFile.nameOfKeyOf(Invitation.nodeOf(client))));
         // Through the Java API a member can have a name that cluster.toml cannot hold.
         members.stream()
                 .filter(member -> member.name().matches("[\\w.-]{1,128}"))

@@ -12,7 +12,7 @@ import io.concordat.services.limiter.state.legacy.SecondRevisionBuckets;
 import org.jspecify.annotations.Nullable;
 
 /** The limiter before engine revision 3: no leases, and one bucket that continues under the limit of each request. */
-public final class SecondRevisionLimiter implements LimiterRules {
+public final class SecondRevisionLimiter extends TenthRevisionLimiter {
     private static final LimiterRules RULES = new SecondRevisionLimiter();
 
     private SecondRevisionLimiter() {}

@@ -51,6 +51,11 @@ final class LimiterAccess implements LimiterRequest.Visitor<Access> {
 
     @Override
     public Access on(Store store) {
-        return Access.write(Objects.requireNonNullElse(LimitTable.prefixOf(store.pattern()), store.pattern()));
+        return Access.write(nameOf(store));
+    }
+
+    /** The name, or the beginning of all names that the pattern matches. */
+    static Bytes nameOf(Store store) {
+        return Objects.requireNonNullElse(LimitTable.prefixOf(store.pattern()), store.pattern());
     }
 }

@@ -1,6 +1,9 @@
 package io.concordat.services.limiter.state;
 
+import io.concordat.api.Access;
+import io.concordat.api.Command;
 import io.concordat.bytes.Bytes;
+import io.concordat.change.internal.parts.ServiceRights;
 import io.concordat.services.limiter.RateLimit;
 import io.concordat.services.limiter.internal.Hits;
 import io.concordat.services.limiter.internal.Lease;
@@ -31,5 +34,10 @@ public interface LimiterRules {
     /** Stores a limit, or removes it if it is null. */
     default void store(UsageTable usages, Bytes pattern, @Nullable RateLimit limit, long now) {
         usages.changeLimit(pattern, limit, now);
+    }
+
+    /** Whether the rights of the sender let it say which limit holds for the names that begin with {@code name}. */
+    default boolean mayLimit(Command command, Bytes name) {
+        return command.has(Access.write(name).under(Bytes.utf8(ServiceRights.RATE_LIMITS)));
     }
 }

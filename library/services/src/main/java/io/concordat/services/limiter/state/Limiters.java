@@ -41,7 +41,7 @@ public final class Limiters implements StateMachine {
     private static final long MAX_TTL_NANOS = 60_000_000_000L;
 
     private final int nameBytes;
-    /** The clients that may say which limits hold; empty: all. */
+    /** The only clients that may say which limits hold. If it is empty, their rights decide. */
     private final SortedSet<Bytes> setters;
 
     private final Function<Command, LimiterRules> rulesOf;
@@ -141,35 +141,46 @@ public final class Limiters implements StateMachine {
 
             @Override
             public LimiterReply on(Take take) {
-                return ifPermitted(command, take.limit() != null, () -> take(take, now, rules));
+                return ifPermitted(
+                        command,
+                        rules,
+                        take.limit() == null ? List.of() : List.of(take.name()),
+                        () -> take(take, now, rules));
             }
 
             @Override
             public LimiterReply on(Renew renew) {
-                boolean setsLimit = renew.shares().stream().anyMatch(share -> share.limit() != null);
-                return ifPermitted(command, setsLimit, () -> renew(renew, now, rules, lease));
+                List<Bytes> limited = renew.shares().stream()
+                        .filter(share -> share.limit() != null)
+                        .map(Renew.Share::name)
+                        .toList();
+                return ifPermitted(command, rules, limited, () -> renew(renew, now, rules, lease));
             }
 
             @Override
             public LimiterReply on(Store store) {
-                return ifPermitted(command, true, () -> store(store, now, rules));
+                return ifPermitted(
+                        command, rules, List.of(LimiterAccess.nameOf(store)), () -> store(store, now, rules));
             }
         });
     }
 
-    /** {@code setsLimit}: the request stores or removes a limit, or brings its own. */
-    private LimiterReply ifPermitted(@Nullable Command command, boolean setsLimit, Supplier<LimiterReply> write) {
+    /** {@code limited}: the names whose limit the request stores, removes or supplies. */
+    private LimiterReply ifPermitted(
+            @Nullable Command command, LimiterRules rules, List<Bytes> limited, Supplier<LimiterReply> write) {
         if (command == null) {
             return new LimiterReply.Refused(ErrorCode.MALFORMED);
         }
-        if (setsLimit && !maySetLimits(command)) {
-            return new LimiterReply.Refused(ErrorCode.WRONG_IDENTITY);
+        for (Bytes name : limited) {
+            if (!mayLimit(command, name, rules)) {
+                return new LimiterReply.Refused(ErrorCode.WRONG_IDENTITY);
+            }
         }
         return write.get();
     }
 
-    private boolean maySetLimits(Command command) {
-        return setters.isEmpty() || setters.contains(command.clientKey());
+    private boolean mayLimit(Command command, Bytes name, LimiterRules rules) {
+        return setters.isEmpty() ? rules.mayLimit(command, name) : setters.contains(command.clientKey());
     }
 
     /** Envoy admits a request after an error, so a limit or a refund that the client may not give is left out. */
@@ -180,9 +191,9 @@ public final class Limiters implements StateMachine {
         } catch (MalformedException e) {
             return new LimiterReply.Refused(ErrorCode.MALFORMED).encode();
         }
-        boolean trusted = maySetLimits(command);
-        RateLimit limit = trusted && hits.limit() != null ? hits.limit() : limits().ofDescriptor(hits.descriptor());
         Bytes name = Hits.shortened(hits.descriptor(), nameBytes);
+        boolean trusted = mayLimit(command, name, rules);
+        RateLimit limit = trusted && hits.limit() != null ? hits.limit() : limits().ofDescriptor(hits.descriptor());
         long now = command.clusterNanos();
         Usage.Selected found = limit == null ? null : select(name, limit, now, rules);
         if (found == null) {

@@ -11,6 +11,7 @@ import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.time.Incarnation;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -88,9 +89,9 @@ public final class SimulatedAdministrator {
             }
             Signer approver = key(turn % waiting.change().needed());
             Configuration next = waiting.change().next();
-            // The invariant compares configurations without their lists of epochs, which any edit drops.
-            Configuration content = next.withRevision(next.revision());
-            cluster.decisions.asked(approver.publicKey(), (present, decided) -> decided.equals(content));
+            // The invariant compares configurations without their lists of epochs and of newly ended keys.
+            cluster.decisions.asked(
+                    approver.publicKey(), (present, decided) -> decided.equals(next.withEndedKeys(present, List.of())));
             return withApprovals(
                     runAs(approver, changes -> changes.approve(next.digest(), timeout)), turn + 1, timeout);
         });

@@ -1,5 +1,6 @@
 package io.concordat.simulation.internal.faults;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,8 +110,7 @@ final class NextConfigurations {
         if (revoked && random.chance(0.5)) {
             return present.withClients(clients);
         }
-        EnrolledClient guest = new EnrolledClient(
-                GuestClient.NAME, GuestClient.key(cluster, present.epoch()).publicKey(), false);
+        EnrolledClient guest = new EnrolledClient(GuestClient.NAME, keyOfGuest(present), false);
         clients.add(guest);
         Configuration next = present.withClients(clients);
         return present.revision() >= Revisions.RIGHTS && present.groups().size() > 1 && random.chance(0.8)
@@ -119,6 +120,16 @@ final class NextConfigurations {
                                 .filter(right -> random.chance(0.5))
                                 .toList())
                 : next;
+    }
+
+    /** Now and then a key that has been revoked, so that the change must be refused. */
+    private Bytes keyOfGuest(Configuration present) {
+        return LongStream.range(1, present.epoch())
+                .mapToObj(epoch -> GuestClient.key(cluster, epoch).publicKey())
+                .filter(present::hasEnded)
+                .findFirst()
+                .filter(ended -> random.chance(0.4))
+                .orElseGet(() -> GuestClient.key(cluster, present.epoch()).publicKey());
     }
 
     private static List<Right> rightsOf(EnrolledClient client, Configuration present) {

@@ -8,6 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.change.Configuration;
+import io.concordat.change.EnrolledClient;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.Right;
 import io.concordat.change.Roster;
@@ -15,6 +16,7 @@ import io.concordat.change.internal.Change;
 import io.concordat.change.internal.ChangeRules;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.Ready;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.change.internal.parts.Threshold;
 import io.concordat.change.internal.settings.PbftDefences;
 import io.concordat.crypto.Verifier;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -48,6 +51,8 @@ public final class EpochInvariants {
     private final TreeMap<Integer, Group> groups = new TreeMap<>();
     /** Only looked up. */
     private final Set<Bytes> laterClients = new HashSet<>();
+
+    private final Set<Bytes> revoked = new TreeSet<>();
 
     private record Request(Bytes key, BiPredicate<Configuration, Configuration> matches) {}
 
@@ -236,8 +241,8 @@ public final class EpochInvariants {
             return;
         }
         Configuration present = newest();
-        // Any edit drops the list of epochs, which the administrator has not asked for.
-        Configuration content = next.withRevision(next.revision());
+        // The administrator has asked for neither the list of epochs, which any edit drops, nor that of ended keys.
+        Configuration content = next.withEndedKeys(present, List.of());
         // The administrator's client adds the settings that follow from another protocol or number of voters.
         // Further administrators approve the change with those settings.
         Configuration bare = content.withSettings(present.settings());
@@ -260,6 +265,17 @@ public final class EpochInvariants {
                         () -> "group 0 decides " + next + " while group " + other.id() + " is in epoch "
                                 + group(other.id()).epoch));
         new CharterInvariants(checks, present, next).check(content.equals(present.next()));
+        for (EnrolledClient client : next.clients()) {
+            checks.require(
+                    !revoked.contains(client.key()),
+                    "ended-keys-stay-ended",
+                    () -> next + " enrols a revoked key again");
+        }
+        if (next.revision() >= Revisions.ENDED_KEYS) {
+            present.membership().clientKeys().stream()
+                    .filter(key -> !next.membership().clientKeys().contains(key))
+                    .forEach(revoked::add);
+        }
         decided.add(next);
         next.clients().forEach(client -> laterClients.add(client.key()));
         next.groups().stream().filter(added -> added.since() == next.epoch()).forEach(added -> begins(added, next));

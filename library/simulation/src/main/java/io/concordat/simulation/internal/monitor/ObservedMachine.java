@@ -525,6 +525,11 @@ public final class ObservedMachine implements StateMachine, MachineWrapper {
         }
 
         @Override
+        public boolean has(Access access) {
+            return outer.has(access);
+        }
+
+        @Override
         public Optional<String> clientName() {
             return outer.clientName();
         }
