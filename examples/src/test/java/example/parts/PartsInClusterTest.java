@@ -17,6 +17,7 @@ import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.api.OutboxRelay;
 import io.concordat.api.Outcome;
+import io.concordat.api.TypedChanges;
 import io.concordat.api.TypedGroup;
 import io.concordat.bytes.Bytes;
 import io.concordat.node.RocksDbStore;
@@ -91,7 +92,15 @@ class PartsInClusterTest {
     void listenersAndTheReceiverGetOnlyWhatWasExecuted(String name) throws Exception {
         TypedGroup<Request, Reply> group = cluster.group(name, Orders.CODEC);
         BlockingQueue<Request> heard = new LinkedBlockingQueue<>();
-        group.listen(0, batch -> batch.changes().forEach(change -> heard.add(change.command())));
+        group.listen(0, new TypedChanges.Listener<>() {
+            @Override
+            public void applied(TypedChanges<Request, Reply> batch) {
+                batch.changes().forEach(change -> heard.add(change.command()));
+            }
+
+            @Override
+            public void changedWithoutCommand(long index) {}
+        });
         Orders.RELAY.start(cluster.node(1), name, (number, message) -> received.add(number));
         Place order = new Place("a", 1);
         Several partlyNew = new Several(List.of("a", "b", "a"));

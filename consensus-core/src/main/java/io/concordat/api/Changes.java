@@ -1,5 +1,6 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.UnhandledGap;
 import io.concordat.bytes.Bytes;
 import java.util.List;
 
@@ -28,7 +29,7 @@ public record Changes(long index, long clusterNanos, List<Change> changes) {
         /**
          * In the batch {@code index}, a timer or the end of a session has changed the state and has {@link
          * Expiry#publishChange published} nothing. Read again what can expire. {@link #applied} follows for this batch.
-         * By default it calls {@link #gap}, so that a copy of the state is reloaded.
+         * By default it calls {@link #gap}, so that a copy of the state is reloaded, or the subscription ends.
          */
         default void changedWithoutCommand(long index) {
             gap(index);
@@ -40,9 +41,11 @@ public record Changes(long index, long clusterNanos, List<Change> changes) {
          * of the state with a query. Let the query answer with {@link Query#index()}, and skip the changes up to that
          * index. If this method throws, it is called again after a pause, and later changes wait until it returns.
          *
-         * <p>A listener that does not override this method, such as a lambda, cannot learn of a gap. Its subscription
-         * ends there, with an error in the log. To continue regardless, override it with an empty body.
+         * <p>A listener that does not override this method, such as a lambda, cannot reload. Its subscription ends
+         * there, and {@link Subscription#ended} fails. To continue regardless, override it with an empty body.
          */
-        default void gap(long index) {}
+        default void gap(long index) {
+            throw new UnhandledGap();
+        }
     }
 }

@@ -119,13 +119,13 @@ public interface Node extends AutoCloseable {
      * exports. The newest changes are kept in memory ({@code changes.kept-bytes}), also those that a start executes
      * again from its log, so that a program can continue after the last index it has seen.
      *
-     * <p>When that memory is full, the group that uses the most drops its oldest changes. After the removal of the
-     * group, the listener gets no further call.
+     * <p>When that memory is full, the group that uses the most drops its oldest changes. A batch in which a call
+     * of the machine has failed waits until a quorum has confirmed the state, because it may have failed only here.
      *
      * @param afterIndex the last index that the caller has processed; 0 for all from the beginning
-     * @return a handle; closing it removes the listener
+     * @return a handle, whose {@link Subscription#ended} tells when and why the listener has ended
      */
-    AutoCloseable listen(String group, long afterIndex, Changes.Listener listener);
+    Subscription listen(String group, long afterIndex, Changes.Listener listener);
 
     /**
      * Stops the node. When this returns, the log is synced and sealed, and all ports and files are free: also in an

@@ -1,7 +1,6 @@
 package io.concordat.api.internal;
 
 import io.concordat.api.Changes;
-import io.concordat.api.TypedChanges;
 import java.time.Duration;
 
 /** The rules for {@link Changes.Listener#gap} that listeners in a node and in a client share. */
@@ -10,17 +9,6 @@ public final class GapHandling {
     private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(8).toNanos();
 
     private GapHandling() {}
-
-    /** Whether a {@link Changes.Listener} or a {@link TypedChanges.Listener} overrides {@code gap}. */
-    public static boolean isOverriddenBy(Object listener) {
-        try {
-            Class<?> declaring =
-                    listener.getClass().getMethod("gap", long.class).getDeclaringClass();
-            return declaring != Changes.Listener.class && declaring != TypedChanges.Listener.class;
-        } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("every listener has this method", e);
-        }
-    }
 
     /** The pause after a call of {@code gap} that has thrown. {@code lastNanos} is 0 after the first such call. */
     public static long pauseAfter(long lastNanos) {

@@ -88,7 +88,15 @@ class AdvancedTimeTest {
             // It executes the old batches again at their old times, or close() would find different states.
             cluster.start(follower);
             BlockingQueue<Changes> changes = new LinkedBlockingQueue<>();
-            cluster.node(follower).listen("alarms", 0, changes::add);
+            cluster.node(follower).listen("alarms", 0, new Changes.Listener() {
+                @Override
+                public void applied(Changes batch) {
+                    changes.add(batch);
+                }
+
+                @Override
+                public void changedWithoutCommand(long index) {}
+            });
             for (long hour : new long[] {0, 0, 0, 3, 3}) {
                 assertThat(Duration.ofNanos(changes.poll(20, SECONDS).clusterNanos()))
                         .isBetween(Duration.ofHours(hour), Duration.ofHours(hour + 1));

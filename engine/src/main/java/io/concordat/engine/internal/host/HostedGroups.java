@@ -12,6 +12,7 @@ import io.concordat.engine.internal.change.group.NoReplica;
 import io.concordat.engine.internal.change.kept.NodeStorage;
 import io.concordat.engine.internal.change.start.OpenedGroup;
 import io.concordat.engine.internal.change.start.ReplicaStart;
+import io.concordat.engine.internal.execution.feed.ChangeFeed;
 import io.concordat.engine.internal.host.wiring.NodeParts;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.log.LogWriter;
@@ -42,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -344,6 +346,15 @@ public final class HostedGroups {
         return recorded;
     }
 
+    void abandonListeners(Predicate<HostSetup.HostedGroup> of, String reason) {
+        for (HostSetup.HostedGroup group : setup().groups()) {
+            ChangeFeed changes = group.changes();
+            if (changes != null && of.test(group)) {
+                changes.abandon(reason);
+            }
+        }
+    }
+
     private final class FromGroups implements GroupHost.Owner {
         @Override
         public EpochHistory decided() {
@@ -399,6 +410,11 @@ public final class HostedGroups {
                     node.failed.accept("the node cannot enter epoch " + next.epoch() + ": " + e.getMessage());
                 }
             });
+        }
+
+        @Override
+        public void left(int group) {
+            abandonListeners(each -> each.id() == group, "this node was removed from the cluster");
         }
 
         @Override

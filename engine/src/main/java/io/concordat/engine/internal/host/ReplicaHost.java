@@ -4,6 +4,7 @@ import io.concordat.api.Changes;
 import io.concordat.api.Condition;
 import io.concordat.api.GroupStatus;
 import io.concordat.api.Outcome;
+import io.concordat.api.Subscription;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
@@ -342,7 +343,7 @@ public final class ReplicaHost implements AutoCloseable {
      * Calls {@code listener} with what {@code group} executes here after {@code afterIndex}, until the result is
      * closed.
      */
-    public AutoCloseable listen(int group, long afterIndex, Changes.Listener listener) {
+    public Subscription listen(int group, long afterIndex, Changes.Listener listener) {
         long after = afterIndex <= 0 ? replica(group).floor() : afterIndex;
         for (HostSetup.HostedGroup hosted : groups.setup().groups()) {
             ChangeFeed changes = hosted.changes();
@@ -363,6 +364,7 @@ public final class ReplicaHost implements AutoCloseable {
         all.forEach(r -> r.conditions().raise(Condition.FAILED, reason));
         stopWatches();
         all.forEach(r -> r.stop(ErrorCode.STORAGE_FAILED, reason, () -> {}));
+        groups.abandonListeners(any -> true, "the node has failed: " + reason);
         setup.facts().failed(reason);
     }
 

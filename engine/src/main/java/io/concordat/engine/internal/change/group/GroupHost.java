@@ -110,6 +110,9 @@ public final class GroupHost {
 
         /** A group has entered an epoch, or has executed the first entry that its quorum has committed. */
         void progressed();
+
+        /** This node was removed from the cluster, so {@code group} gets no further entries. */
+        void left(int group);
     }
 
     public GroupHost(NodeParts node, IdleGroups idle, OpenedGroup opened, Owner owner) {
@@ -279,6 +282,7 @@ public final class GroupHost {
                     MemberNames.shown(known, self));
             parts.localReads.stop("this node was removed from the cluster");
             parts.tenures.stop();
+            owner.left(id);
             health.conditions.raise(Condition.REMOVED, "it is not a member in epoch " + newest.epoch());
             health.conditions.clear(Condition.JOINING);
         }

@@ -100,6 +100,7 @@ public final class Applier {
     private final CommandReplies replies;
     private final QueryAnswers queries;
     private final RelayAnswers relays;
+    public final ListenerConfirmation listeners;
     private final AwaitedStates awaited;
 
     // Null unless the machine has readers.
@@ -174,6 +175,8 @@ public final class Applier {
         this.divergence = new DivergenceWatch(
                 name, epoch.self(), epoch.history().roster(), epoch.everyMember(), health.conditions);
         this.relays = new RelayAnswers(loops, parts.peers, divergence);
+        this.listeners = new ListenerConfirmation(epoch.group().changes(), loops, parts.peers, divergence);
+        calls.onFailedWrite(() -> listeners.callFailed(applied() + 1));
         this.blocking =
                 new BlockedCallWatch(health, loops, calls, hasher.views().calls(), snapshots.views.calls());
         blocking.start(() -> {
@@ -621,6 +624,7 @@ public final class Applier {
         noteEnd();
         queries.reached(machine());
         relays.executed(machine());
+        listeners.executed(index, machine().effectiveNanos());
         awaited.reached(applied, this::freeze);
         if (standing.replay() != Replay.RUNNING) {
             localReads.reached(index);

@@ -1,7 +1,9 @@
 package io.concordat.engine.internal.execution.feed;
 
 import io.concordat.api.Changes;
+import io.concordat.api.Subscription;
 import io.concordat.api.internal.GapHandling;
+import io.concordat.api.internal.UnhandledGap;
 import io.concordat.change.internal.RemovedGroup;
 import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.text.internal.Logs;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
@@ -43,11 +46,14 @@ public final class ChangeFeed {
 
     private final Executor listeners;
     private final KeptChanges kept = new KeptChanges();
-    private final List<Subscription> subscriptions = new ArrayList<>();
+    private final List<Delivery> subscriptions = new ArrayList<>();
     private final FeedWaiters remote = new FeedWaiters();
+    private final UnconfirmedFailures failedCalls = new UnconfirmedFailures();
     private boolean suspended;
     private boolean held;
     private boolean removed;
+    private @Nullable String abandoned;
+    private boolean stopped;
     private long executed;
     private long repairedAt;
     private volatile boolean servesClients;
@@ -86,7 +92,7 @@ public final class ChangeFeed {
             memory.free += kept.bytes();
             kept.restart(lastChange);
             passed(index);
-            subscriptions.forEach(Subscription::wake);
+            subscriptions.forEach(Delivery::wake);
         }
     }
 
@@ -104,7 +110,7 @@ public final class ChangeFeed {
     public void hold(boolean holds) {
         synchronized (memory) {
             held = holds;
-            subscriptions.forEach(Subscription::wake);
+            subscriptions.forEach(Delivery::wake);
         }
     }
 
@@ -125,6 +131,30 @@ public final class ChangeFeed {
     public void wasRepairedAt(long index) {
         synchronized (memory) {
             repairedAt = Math.max(repairedAt, index);
+        }
+    }
+
+    /** A call of the machine has failed in the batch {@code index}, which is not yet {@linkplain #applied applied}. */
+    public void callFailed(long index) {
+        synchronized (memory) {
+            failedCalls.add(index);
+        }
+    }
+
+    /** Whether listeners wait for {@link #confirmed}. */
+    public boolean awaitsQuorum() {
+        synchronized (memory) {
+            return failedCalls.exist() && !subscriptions.isEmpty();
+        }
+    }
+
+    /** A quorum has had this member's state after the batch {@code index}. */
+    public void confirmed(long index) {
+        synchronized (memory) {
+            if (failedCalls.exist()) {
+                failedCalls.confirmed(index);
+                subscriptions.forEach(Delivery::wake);
+            }
         }
     }
 
@@ -178,7 +208,7 @@ public final class ChangeFeed {
                 memory.free += largest.kept.dropOldest();
             }
             passed(changes.index());
-            subscriptions.forEach(Subscription::wake);
+            subscriptions.forEach(Delivery::wake);
         }
     }
 
@@ -226,7 +256,7 @@ public final class ChangeFeed {
         for (ChangeFeed feed : memory.feeds) {
             if (feed.kept.bytes() > (largest == null ? 0 : largest.kept.bytes())
                     && (feed.kept.size() > 1
-                            || (feed != this && feed.subscriptions.stream().noneMatch(Subscription::behind)))) {
+                            || (feed != this && feed.subscriptions.stream().noneMatch(Delivery::lacksChanges)))) {
                 largest = feed;
             }
         }
@@ -234,14 +264,17 @@ public final class ChangeFeed {
     }
 
     /** Delivers all changes after {@code index}, the stored ones first, until the returned handle is closed. */
-    public AutoCloseable listen(long index, Changes.Listener listener) {
-        Subscription subscription = new Subscription(Math.max(0, index), Objects.requireNonNull(listener, "listener"));
+    public Subscription listen(long index, Changes.Listener listener) {
+        Delivery subscription = new Delivery(Math.max(0, index), Objects.requireNonNull(listener, "listener"));
         synchronized (memory) {
             if (removed) {
                 throw new IllegalArgumentException(RemovedGroup.message(""));
             }
             subscription.doubted = index > 0 && index <= repairedAt;
             subscriptions.add(subscription);
+            if (abandoned != null || stopped) {
+                subscription.end(abandoned == null ? null : new IllegalStateException(abandoned));
+            }
             subscription.wake();
         }
         return subscription;
@@ -250,14 +283,23 @@ public final class ChangeFeed {
     /** The group was removed: its changes are dropped, and its listeners get no further call. */
     public void removed(String group) {
         synchronized (memory) {
-            if (!subscriptions.isEmpty()) {
-                LOG.warn("The listeners for changes of group {} have ended, because the group was removed.", group);
-            }
-            List.copyOf(subscriptions).forEach(Subscription::close);
+            endAll(RemovedGroup.message(group));
             memory.feeds.remove(this);
             restarted(Long.MAX_VALUE);
             removed = true;
         }
+    }
+
+    /** No further change will come, although the group goes on, so the listeners end with {@code reason}. */
+    public void abandon(String reason) {
+        synchronized (memory) {
+            abandoned = reason;
+            endAll(reason);
+        }
+    }
+
+    private void endAll(String reason) {
+        List.copyOf(subscriptions).forEach(each -> each.end(new IllegalStateException(reason)));
     }
 
     /**
@@ -265,20 +307,20 @@ public final class ChangeFeed {
      * they are interrupted and get no more. A listener may call it.
      */
     public void endListeners() {
-        List<Subscription> all;
+        List<Delivery> all;
         CountDownLatch idle;
         synchronized (memory) {
             all = memory.feeds.stream()
                     .flatMap(feed -> feed.subscriptions.stream())
                     .toList();
-            List<Subscription> busy =
-                    all.stream().filter(Subscription::runsElsewhere).toList();
+            List<Delivery> busy = all.stream().filter(Delivery::runsElsewhere).toList();
             idle = new CountDownLatch(busy.size());
             busy.forEach(each -> each.whenIdle = idle::countDown);
         }
         Uninterruptibly.await(LAST_CALLS, idle::await);
         synchronized (memory) {
-            all.forEach(Subscription::end);
+            memory.feeds.forEach(feed -> feed.stopped = true);
+            all.forEach(Delivery::interrupt);
         }
     }
 
@@ -291,9 +333,13 @@ public final class ChangeFeed {
         }
     }
 
-    private final class Subscription implements AutoCloseable {
+    private final class Delivery implements Subscription {
         private final Changes.Listener listener;
-        private final boolean takesGaps;
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        /** Counts down before {@link #ended} runs its callbacks, which may block. */
+        private final CountDownLatch lastCall = new CountDownLatch(1);
+
+        private @Nullable RuntimeException endedBy;
         private long delivered;
         /** Whether the listener may have had changes of a differing state, and no gap since. */
         private boolean doubted;
@@ -308,15 +354,14 @@ public final class ChangeFeed {
         private @Nullable Thread caller;
         private Runnable whenIdle = () -> {};
 
-        Subscription(long after, Changes.Listener listener) {
+        Delivery(long after, Changes.Listener listener) {
             this.delivered = after;
             this.listener = listener;
-            this.takesGaps = GapHandling.isOverriddenBy(listener);
         }
 
         /** Called with the lock. */
         void wake() {
-            if (!running && behind()) {
+            if (!running && (closed || behind())) {
                 running = true;
                 listeners.execute(this::deliver);
             } else if (gapPauseNanos > 0 && closed) {
@@ -328,20 +373,42 @@ public final class ChangeFeed {
             return running && !Thread.currentThread().equals(caller);
         }
 
-        private void end() {
-            close();
+        private void interrupt() {
+            end(null);
             if (caller != null && runsElsewhere()) {
                 caller.interrupt();
             }
         }
 
-        private boolean behind() {
+        private boolean lacksChanges() {
             return !closed && !suspended && !held && (doubted || delivered < kept.newest());
+        }
+
+        private boolean behind() {
+            return lacksChanges()
+                    && (hasGap() || !failedCalls.holdBack(kept.after(delivered).index()));
+        }
+
+        private boolean hasGap() {
+            return doubted || delivered < kept.dropped();
         }
 
         private void deliver() {
             for (Runnable step = next(); step != null; step = next()) {
                 step.run();
+            }
+            RuntimeException cause;
+            synchronized (memory) {
+                if (!closed || caller != null) {
+                    return;
+                }
+                cause = endedBy;
+            }
+            lastCall.countDown();
+            if (cause == null) {
+                ended.complete(null);
+            } else {
+                ended.completeExceptionally(cause);
             }
         }
 
@@ -349,7 +416,7 @@ public final class ChangeFeed {
             synchronized (memory) {
                 if (gapPauseNanos > 0 && !closed) {
                     long left = gapAgainAtNanos - System.nanoTime();
-                    return left <= 0 ? this::gap : () -> call(() -> LockSupport.parkNanos(left));
+                    return left <= 0 ? () -> gap(null) : () -> call(() -> LockSupport.parkNanos(left));
                 }
                 if (!behind()) {
                     running = false;
@@ -358,10 +425,10 @@ public final class ChangeFeed {
                     return null;
                 }
                 caller = Thread.currentThread();
-                if (doubted || delivered < kept.dropped()) {
+                if (hasGap()) {
                     doubted = false;
                     delivered = Math.max(delivered, kept.dropped());
-                    return this::gap;
+                    return () -> gap(null);
                 }
                 PackedChanges packed = kept.after(delivered);
                 delivered = packed.index();
@@ -370,16 +437,20 @@ public final class ChangeFeed {
         }
 
         private void apply(PackedChanges packed) {
-            boolean taken = call(() -> {
+            Throwable thrown = call(() -> {
                 if (packed.withoutCommand()) {
-                    listener.changedWithoutCommand(packed.index());
+                    try {
+                        listener.changedWithoutCommand(packed.index());
+                    } catch (UnhandledGap e) {
+                        end(UnhandledGap.withoutCommand(packed.index()));
+                    }
                 }
                 if (!packed.withoutCommand() || isOpen()) {
                     listener.applied(packed.unpack().changes());
                 }
             });
-            if (!taken && isOpen()) {
-                gap();
+            if (thrown != null && isOpen()) {
+                gap(thrown);
             }
         }
 
@@ -389,29 +460,26 @@ public final class ChangeFeed {
             }
         }
 
-        private void gap() {
-            if (takesGaps) {
-                // A reload fails while there is no quorum, as after a restart. The copy would then stay incomplete.
-                boolean reloaded = call(() -> listener.gap(delivered));
-                synchronized (memory) {
-                    gapPauseNanos = reloaded ? 0 : GapHandling.pauseAfter(gapPauseNanos);
-                    gapAgainAtNanos = System.nanoTime() + gapPauseNanos;
+        private void gap(@Nullable Throwable thrown) {
+            // A reload fails while there is no quorum, as after a restart. The copy would then stay incomplete.
+            Throwable ofReload = call(() -> {
+                try {
+                    listener.gap(delivered);
+                } catch (UnhandledGap e) {
+                    end(UnhandledGap.at(delivered, thrown));
                 }
-                return;
+            });
+            synchronized (memory) {
+                gapPauseNanos = ofReload == null ? 0 : GapHandling.pauseAfter(gapPauseNanos);
+                gapAgainAtNanos = System.nanoTime() + gapPauseNanos;
             }
-            close();
-            LOG.error(
-                    "The listener {} has missed changes up to index {}, and does not override gap(). It gets no more"
-                            + " changes. Override Changes.Listener.gap to reload its data and continue.",
-                    listener.getClass().getName(),
-                    delivered);
         }
 
-        /** Returns false if the method has thrown. */
-        private boolean call(Runnable method) {
+        /** Returns what the method has thrown. */
+        private @Nullable Throwable call(Runnable method) {
             try {
                 method.run();
-                return true;
+                return null;
             } catch (Throwable e) {
                 if (Long.bitCount(++failures) == 1) {
                     LOG.warn(
@@ -420,19 +488,43 @@ public final class ChangeFeed {
                             failures,
                             Thrown.printable(e));
                 }
-                return false;
+                return e;
             } finally {
                 // A flag that one call leaves would fail the next one.
                 Thread.interrupted();
             }
         }
 
-        @Override
-        public void close() {
+        /** {@code cause} is null for an orderly end. */
+        private void end(@Nullable RuntimeException cause) {
             synchronized (memory) {
+                if (closed) {
+                    return;
+                }
                 closed = true;
+                endedBy = cause;
                 subscriptions.remove(this);
                 wake();
+            }
+            if (cause != null) {
+                LOG.error("The listener {} has ended: {}", listener.getClass().getName(), cause.getMessage());
+            }
+        }
+
+        @Override
+        public CompletableFuture<Void> ended() {
+            return ended.copy();
+        }
+
+        @Override
+        public void close() {
+            boolean inCall;
+            synchronized (memory) {
+                end(null);
+                inCall = caller != null && runsElsewhere();
+            }
+            if (inCall) {
+                Uninterruptibly.await(LAST_CALLS, lastCall::await);
             }
         }
     }

@@ -86,6 +86,7 @@ final class StateExchange {
 
     private void compared() {
         repair.applier.replay.recordConfirmed();
+        repair.applier.listeners.compared();
         roots.compared();
     }
 

@@ -3,6 +3,7 @@ package io.concordat.client.internal.feed;
 import io.concordat.api.Changes;
 import io.concordat.api.Subscription;
 import io.concordat.api.internal.GapHandling;
+import io.concordat.api.internal.UnhandledGap;
 import io.concordat.api.internal.UnusableChanges;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -172,7 +173,12 @@ final class FeedDelivery implements Subscription {
 
     private void apply(FeedBatch batch) {
         if (batch.withoutCommand()) {
-            listener.changedWithoutCommand(batch.changes().index());
+            long index = batch.changes().index();
+            try {
+                listener.changedWithoutCommand(index);
+            } catch (UnhandledGap e) {
+                end(UnhandledGap.withoutCommand(index));
+            }
         }
         if (!isOver()) {
             listener.applied(batch.changes());
@@ -181,16 +187,14 @@ final class FeedDelivery implements Subscription {
 
     /** Returns false if it must be tried again. Without a {@code failure} of the listener, the members made the gap. */
     private boolean reload(long index, @Nullable Throwable failure) {
-        if (GapHandling.isOverriddenBy(listener)) {
-            return call(index, () -> listener.gap(index)) == null;
-        }
-        String cause = failure == null
-                ? "the members no longer keep the changes up to index " + index
-                : "batch " + index + " has caused an exception";
-        end(new IllegalStateException(
-                cause + ", and the listener does not override gap(). Override it to reload your data and continue",
-                failure));
-        return true;
+        Runnable gap = () -> {
+            try {
+                listener.gap(index);
+            } catch (UnhandledGap e) {
+                end(UnhandledGap.at(index, failure));
+            }
+        };
+        return call(index, gap) == null;
     }
 
     /** Returns what the listener has thrown. */

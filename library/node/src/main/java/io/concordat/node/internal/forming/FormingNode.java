@@ -7,6 +7,7 @@ import io.concordat.api.Group;
 import io.concordat.api.GroupStatus;
 import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
+import io.concordat.api.Subscription;
 import io.concordat.change.Configuration;
 import io.concordat.client.ClientException;
 import io.concordat.config.Settings;
@@ -197,7 +198,7 @@ public final class FormingNode implements Node, StartingNode {
     }
 
     @Override
-    public AutoCloseable listen(String group, long afterIndex, Changes.Listener listener) {
+    public Subscription listen(String group, long afterIndex, Changes.Listener listener) {
         return await().listen(group, afterIndex, listener);
     }
 

@@ -8,6 +8,7 @@ import io.concordat.api.GroupStatus;
 import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.api.Outcome;
+import io.concordat.api.Subscription;
 import io.concordat.api.internal.FallbackObserver;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
@@ -253,7 +254,7 @@ public abstract class HostedNode implements Node, MemberIdentity {
     }
 
     @Override
-    public AutoCloseable listen(String group, long afterIndex, Changes.Listener listener) {
+    public Subscription listen(String group, long afterIndex, Changes.Listener listener) {
         return host.listen(numberForCaller(group), afterIndex, listener);
     }
 
