@@ -1,5 +1,7 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.OldRevisionCall;
+import io.concordat.change.internal.parts.Revisions;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,8 +11,10 @@ import java.time.Month;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneOffsetTransitionRule;
 import java.time.zone.ZoneRules;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,9 +24,13 @@ import java.util.Optional;
  *
  * @param id only for people
  * @param first the offset before the first change
+ * @param changes in order. If the earliest one keeps the offset {@code first}, the rules before it are unknown
  * @param yearly the changes of each year after the last of {@code changes}
  */
 public record Zone(String id, ZoneOffset first, List<Change> changes, List<Yearly> yearly) {
+    /** Clocks differ, and a machine may look at the days before a date. */
+    private static final Duration MARGIN = Duration.ofDays(31);
+
     /** From {@code at} on, the zone has this offset. */
     public record Change(Instant at, ZoneOffset offset) {}
 
@@ -69,21 +77,33 @@ public record Zone(String id, ZoneOffset first, List<Change> changes, List<Yearl
         yearly = List.copyOf(yearly);
     }
 
-    /** The rules that this JDK has for the time since {@code from}. Never call it in a state machine. */
+    /**
+     * The rules that this JDK has for the time since {@code from}, and for at least a month before it. Never call it in
+     * a state machine.
+     */
     public static Zone of(ZoneId zone, Instant from) {
         ZoneRules rules = zone.getRules();
-        List<Change> changes = rules.getTransitions().stream()
-                .filter(each -> each.getInstant().isAfter(from))
-                .map(each -> new Change(each.getInstant(), each.getOffsetAfter()))
-                .toList();
+        ZoneOffset first = rules.getOffset(Instant.MIN);
+        List<Change> changes = new ArrayList<>();
+        for (ZoneOffsetTransition each : rules.getTransitions()) {
+            if (!each.getInstant().plus(MARGIN).isAfter(from)) {
+                first = each.getOffsetAfter();
+                changes.clear();
+            }
+            changes.add(new Change(each.getInstant(), each.getOffsetAfter()));
+        }
         return new Zone(
                 zone.getId(),
-                rules.getOffset(from),
+                first,
                 changes,
                 rules.getTransitionRules().stream().map(Yearly::of).toList());
     }
 
-    /** The date and time that clocks in this zone show at {@code instant}. */
+    /**
+     * The date and time that clocks in this zone show at {@code instant}.
+     *
+     * @throws IllegalArgumentException if the zone lacks the rules for so early a date
+     */
     public OffsetDateTime at(Instant instant) {
         return instant.atOffset(offsetAt(instant));
     }
@@ -91,6 +111,8 @@ public record Zone(String id, ZoneOffset first, List<Change> changes, List<Yearl
     /**
      * When clocks in this zone show {@code local}. As in {@link LocalDateTime#atZone}, a time that a change skips is
      * later by the length of that gap, and one that occurs twice is the earlier one.
+     *
+     * @throws IllegalArgumentException if the zone lacks the rules for so early a date
      */
     public Instant instantOf(LocalDateTime local) {
         ZoneOffset earlier = offsetAt(local.toInstant(ZoneOffset.MAX));
@@ -100,7 +122,18 @@ public record Zone(String id, ZoneOffset first, List<Change> changes, List<Yearl
         return local.toInstant(afterChange ? later : earlier);
     }
 
+    private void requireRulesFor(Instant instant) {
+        if (!changes.isEmpty()
+                && changes.get(0).offset.equals(first)
+                && instant.isBefore(changes.get(0).at)
+                && !OldRevisionCall.isBefore(Revisions.KNOWN_ZONE_RULES)) {
+            throw new IllegalArgumentException("this Zone has the rules of " + id + " only from " + changes.get(0).at
+                    + " on, and not for " + instant + ". Pass an earlier date to Zone.of");
+        }
+    }
+
     private ZoneOffset offsetAt(Instant instant) {
+        requireRulesFor(instant);
         Change last = new Change(Instant.MIN, first);
         for (Change change : changes) {
             if (change.at.isAfter(instant)) {

@@ -1,7 +1,10 @@
 package io.concordat.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.api.internal.OldRevisionCall;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -30,6 +33,35 @@ class ZoneTest {
                 change = jdk.getRules().nextTransition(change.getInstant());
             }
         }
+    }
+
+    @Test
+    void anEarlierDateIsRightOrRefused() {
+        Instant late = Instant.parse("2027-01-01T00:00:00Z");
+        for (String id : ZoneId.getAvailableZoneIds()) {
+            Zone zone = Zone.of(ZoneId.of(id), late);
+            for (int days = 0; days < 40_000; days += 30 + days / 10) {
+                Instant instant = late.minus(Duration.ofDays(days));
+                try {
+                    assertThat(zone.at(instant))
+                            .isEqualTo(instant.atZone(ZoneId.of(id)).toOffsetDateTime());
+                } catch (IllegalArgumentException refused) {
+                    assertThat(days).as(id).isGreaterThan(30);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aDateBeforeItsRulesIsRefusedExceptInAnOldLog() {
+        Zone mexico = Zone.of(ZoneId.of("America/Mexico_City"), Instant.parse("2027-01-01T00:00:00Z"));
+        Instant early = Instant.parse("2005-07-01T12:00:00Z");
+
+        assertThatThrownBy(() -> mexico.at(early)).hasMessageContaining("Pass an earlier date to Zone.of");
+        assertThatThrownBy(() -> mexico.instantOf(LocalDateTime.parse("2005-07-01T12:00")))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThat(new OldRevisionCall(10, irregular -> {}).run(() -> mexico.at(early)))
+                .isEqualTo(early.atOffset(mexico.first()));
     }
 
     @Test

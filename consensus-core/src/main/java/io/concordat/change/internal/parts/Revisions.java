@@ -85,12 +85,12 @@ public final class Revisions {
     public static final int COPIED_ARRAYS = 10;
     /** An idle group with a timer records its time at least once a minute. */
     public static final int TIME_EACH_MINUTE = 10;
-    /** The only voter raises its floor after a start from a copy, even if it has learners. */
-    public static final int COPIES_BESIDE_LEARNERS = 10;
     /** A configuration lists the keys that have ended, and none of them is enrolled again. */
     public static final int ENDED_KEYS = 11;
     /** A restricted key needs a right of its own to store, remove or supply a rate limit, and for a refund. */
     public static final int RIGHT_TO_LIMITS = 11;
+    /** A {@code Zone} refuses a date for which it lacks the rules. */
+    public static final int KNOWN_ZONE_RULES = 11;
 
     private Revisions() {}
 }

@@ -9,10 +9,13 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.StateMap;
 import io.concordat.api.StateTimers;
 import io.concordat.api.Timers;
+import io.concordat.api.Zone;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.engine.internal.execution.ScriptedGroup.Home;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -114,6 +117,17 @@ class LostValuesTest {
                     new StateTimers(state, "leases").set("job", Long.MIN_VALUE + 5);
                     return "set";
                 }))
+                .matches(reply);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, -06:00", "11, FAILED .*"})
+    void aDateBeforeTheRulesOfAZoneFailsTheCommand(int revision, String reply) {
+        Zone mexico = Zone.of(ZoneId.of("America/Mexico_City"), Instant.parse("2027-01-01T00:00:00Z"));
+        Instant early = Instant.parse("2005-07-01T12:00:00Z");
+
+        assertThat(group(Home.HEAP, revision)
+                        .ask(command -> "" + mexico.at(early).getOffset()))
                 .matches(reply);
     }
 
