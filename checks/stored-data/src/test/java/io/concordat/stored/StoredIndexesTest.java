@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data of release 0.15 keeps its indexes, its failed timers, its waiting messages and a limit that a tenant has set. */
+/** Data of release 0.15 keeps its indexes, its failed timers, its waiting messages and a tenant's limit. */
 @Tag("slow")
 class StoredIndexesTest {
     private static final List<String> GROUPS = List.of("depot", "stored-depot");

@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.execution.feed;
 
 /**
- * The batches in which a call of the machine has failed, and which no quorum has confirmed yet. The call may have failed
+ * The batches with a failed call of the machine that no quorum has confirmed yet. The call may have failed
  * at this member alone. A listener that passed such a batch would miss a command, and no repair would tell it so if the
  * member crashed first, because the replay may succeed. So listeners wait before it.
  */
