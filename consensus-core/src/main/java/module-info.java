@@ -35,7 +35,8 @@ module io.concordat.core {
             io.concordat.engine,
             io.concordat.node,
             io.concordat.pbft,
-            io.concordat.simulation;
+            io.concordat.simulation,
+            io.concordat.storage;
     exports io.concordat.bytes.internal to
             io.concordat.client,
             io.concordat.engine,

@@ -12,7 +12,8 @@ import java.util.function.BiConsumer;
 
 /**
  * The two queues of a set of {@link Timers}, as the engine runs them. A key is in one of them. A timer whose callback
- * has failed waits in cluster time, even if it had a date.
+ * has failed waits in cluster time, even if it had a date. One whose callback has missed the date waits
+ * for a date before 1970, so it costs nothing until a batch has a date, and then runs at once.
  */
 final class DueTimers<K> implements Duty {
     // These values decide the replicated state, so no release may change them.
@@ -62,10 +63,18 @@ final class DueTimers<K> implements Duty {
     }
 
     boolean isDue(Bytes key, Expiry now) {
-        return delays.deadline(key).orElse(Long.MAX_VALUE) <= now.clusterNanos()
-                || (now.hasDate()
-                        && dated.deadline(key).orElse(Long.MAX_VALUE)
-                                <= now.date().toEpochMilli());
+        return delays.deadline(key).orElse(Long.MAX_VALUE) <= now.clusterNanos() || isDueByDate(key, now);
+    }
+
+    private boolean isDueByDate(Bytes key, Expiry now) {
+        long millis = dated.deadline(key).orElse(Long.MAX_VALUE);
+        if (now.hasDate()) {
+            return millis <= now.date().toEpochMilli();
+        }
+        // A "no" would admit a late bid, so the call reads the date, and is refused for that.
+        return EngineCall.of(now).awaitsDate()
+                && millis != Long.MAX_VALUE
+                && (millis < 0 || millis <= now.date().toEpochMilli());
     }
 
     long count() {
@@ -121,6 +130,18 @@ final class DueTimers<K> implements Duty {
         removeDue(key, now);
         delays.set(key, now.clusterNanos() + pause);
         delays.failures.put(key, new ByteWriter(Long.BYTES).u64(failures + 1).toBytes());
+    }
+
+    @Override
+    public void awaitDate(Bytes key, Expiry now) {
+        EngineCall.of(now).hide();
+        long deadline = delays.deadline(key).orElse(Long.MAX_VALUE);
+        // An earlier callback may have given this timer a date, for which it waits anyway.
+        if (deadline <= now.clusterNanos()) {
+            removeDue(key, now);
+            // The timers keep their order.
+            dated.set(key, Long.MIN_VALUE + 1 + Math.max(0, deadline));
+        }
     }
 
     private int failuresOf(Bytes key) {

@@ -19,7 +19,8 @@ public interface Expiry {
      *
      * <p>A class that wraps a context must forward this method.
      *
-     * @throws DateTimeException if the batch has no date: see {@link #hasDate}
+     * @throws DateTimeException if the batch has no date. Even if the machine catches it, a command is then refused
+     *     with {@code NO_DATE}, and a timer or {@code sessionEnded} is undone, and repeated when there is a date
      */
     default Instant date() {
         throw new UnsupportedOperationException(getClass().getName() + " does not override date(). A wrapper of a"
@@ -27,8 +28,8 @@ public interface Expiry {
     }
 
     /**
-     * Whether this batch has a {@link #date}. Under Raft and PBFT it has one. The exceptions are a protocol of your own
-     * that drops the date, and the first batch after an election or a restore in logs below engine revision 10.
+     * Whether this batch has a {@link #date}. Under Raft it has none while the voters' clocks give no agreed date. Ask
+     * only if a call can do without, because {@link #date} alone is safe.
      */
     default boolean hasDate() {
         try {

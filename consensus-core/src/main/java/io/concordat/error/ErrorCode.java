@@ -52,6 +52,12 @@ public enum ErrorCode {
             "The node's disk is nearly full.",
             "Reads still work. Enlarge the volume, or delete files on it outside the node's data/; then the node"
                     + " continues by itself, and `concordat snapshot save --all` can free its old log."),
+    NO_DATE(
+            Outcome.REFUSED,
+            false,
+            3,
+            "The command needs the date, but the voters' clocks agree on none; it changed nothing.",
+            "Try again later. Correct the clocks, and start the voters that are down."),
     NO_SUCH_NODE(
             Outcome.REFUSED, false, 2, "The group has no such member.", "`concordat member ls` lists the members."),
     TRANSFER_FAILED(

@@ -1,6 +1,7 @@
 package io.concordat.cli.inspect;
 
 import io.concordat.batch.Batch;
+import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.Bytes;
 import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.search.SearchTerm;
@@ -101,10 +102,11 @@ final class CommandFilter {
 
     boolean admits(Batch batch) {
         Instant time = Instant.ofEpochMilli(batch.wallMillis());
+        // An undated batch may be of any time.
         return batch.index() >= from
                 && batch.index() <= to
-                && !time.isBefore(since.instant())
-                && time.isBefore(before.instant());
+                && (!BatchDate.isDate(batch.wallMillis())
+                        || (!time.isBefore(since.instant()) && time.isBefore(before.instant())));
     }
 
     boolean admitsCaller(String key, @Nullable String name) {

@@ -28,6 +28,9 @@ public interface Duty {
     /** {@link #run} has thrown, and its writes are undone. It runs no code of the program. */
     default void failed(Bytes key, Expiry now) {}
 
+    /** {@link #run} needs the date, which this batch lacks, and its writes are undone. */
+    default void awaitDate(Bytes key, Expiry now) {}
+
     /** Whether it runs callbacks of the program, which need a date, and which the engine must be able to undo. */
     boolean hasCallbacks();
 

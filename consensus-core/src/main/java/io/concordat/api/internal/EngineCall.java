@@ -68,6 +68,11 @@ public interface EngineCall {
     /** As {@link WatchedState#misused}, whichever state the command uses. */
     default void misused(Mistake mistake) {}
 
+    /** Whether the batch has no date, and a call that reads one is undone until there is. */
+    default boolean awaitsDate() {
+        return false;
+    }
+
     /** Whether the group's state has reached its limit. */
     default boolean isFull() {
         return false;

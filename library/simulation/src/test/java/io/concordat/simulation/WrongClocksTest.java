@@ -72,7 +72,7 @@ class WrongClocksTest {
 
     @Test
     void afterAPowerCutTheLogRefutesAClockThatIsBehindWhileTheThirdVoterIsDown() {
-        script = ScriptedChanges.withGroups(ScriptedChanges.plan("raft"), 1);
+        script = ScriptedChanges.withGroups(ScriptedChanges.plan("raft"), 1, Revisions.DATE_OR_REFUSAL - 1);
         script.pass(3_000);
         script.cluster.nodes.forEach(SimulatedNode::crash);
         jump(script.cluster.node(1), -1);
@@ -84,6 +84,42 @@ class WrongClocksTest {
         writesGoOn();
 
         assertThat(warningsOf(script.cluster.node(2))).contains(Condition.CLOCKS_DIFFER);
+    }
+
+    @Test
+    void afterAnOutageTwoDifferingClocksGiveNoDateUntilTheThirdVoterReturns() {
+        script = ScriptedChanges.withGroups(ScriptedChanges.plan("raft"), 1);
+        script.cluster.nodes.forEach(SimulatedNode::crash);
+        script.pass(60_000);
+        script.cluster.clocks.jump(1, script.cluster.node(1).clock, -60_000);
+
+        script.cluster.node(1).start();
+        script.cluster.node(2).start();
+        writesGoOn();
+        assertThat(warningsOf(script.cluster.node(2))).contains(Condition.CLOCKS_DIFFER);
+
+        script.cluster.node(3).start();
+        script.pass(3_000);
+        script.cluster.clocks.demandRightDates();
+        writesGoOn();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aPauseBesideAWrongClockAndAVoterThatIsDownMisdatesNothing(String protocol) {
+        script = ScriptedChanges.withGroups(ScriptedChanges.plan(protocol), 1);
+        SimulatedNode wrong = script.leader();
+        script.cluster.clocks.jump(wrong.number, wrong.clock, 20_000);
+        script.pass(3_000);
+        after(after(wrong)).crash();
+        script.pass(12_000);
+
+        after(wrong).incarnation().freezeUntil(script.cluster.time.now() + 25_000 * ScriptedChanges.MILLI);
+        script.pass(27_000);
+
+        script.cluster.clocks.demandRightDates();
+        writesGoOn();
+        assertThat(script.cluster.clocks.tolerable()).isTrue();
     }
 
     @ParameterizedTest

@@ -91,6 +91,8 @@ public final class Revisions {
     public static final int RIGHT_TO_LIMITS = 11;
     /** A {@code Zone} refuses a date for which it lacks the rules. */
     public static final int KNOWN_ZONE_RULES = 11;
+    /** A batch has no date unless the voters' clocks give one. Calls that need the date are then refused, or wait. */
+    public static final int DATE_OR_REFUSAL = 11;
 
     private Revisions() {}
 }

@@ -90,7 +90,7 @@ final class BundleExecution {
 
     void end(Session session) {
         sessions.end(session);
-        user.sessionEnded(session);
+        user.sessionEnded(session.id());
     }
 
     /**

@@ -33,9 +33,9 @@ final class Duties {
     private final CurrentCommand moment;
     private final Caller caller;
 
-    /** Makes a call that may write, and returns false if it has thrown and was undone. */
+    /** Makes a call that may write. */
     interface Caller {
-        boolean call(String method, Supplier<String> what, Runnable call);
+        Called call(String method, Supplier<String> what, Runnable call);
     }
 
     Duties(Supplier<Map<String, Schema.Driven>> all, MachineCalls calls, CurrentCommand moment, Caller caller) {
@@ -104,19 +104,23 @@ final class Duties {
 
     private boolean run(String name, boolean postpones, int most) {
         List<Bytes> keys = new ArrayList<>();
-        boolean done = call(name, false, (duty, now) -> keys.addAll(duty.due(now, most)));
+        boolean done = call(name, false, (duty, now) -> keys.addAll(duty.due(now, most))) == Called.DONE;
         for (Bytes key : keys) {
-            if (!call(name, true, (duty, now) -> duty.run(key, now))) {
-                done &= postpones && call(name, false, (duty, now) -> duty.failed(key, now));
+            Called piece = call(name, true, (duty, now) -> duty.run(key, now));
+            if (piece != Called.DONE) {
+                BiConsumer<Duty, Expiry> postpone = piece == Called.FAILED
+                        ? (duty, now) -> duty.failed(key, now)
+                        : (duty, now) -> duty.awaitDate(key, now);
+                done &= postpones && call(name, false, postpone) == Called.DONE;
             }
         }
         return done;
     }
 
-    private boolean call(String name, boolean isPiece, BiConsumer<Duty, Expiry> work) {
+    private Called call(String name, boolean isPiece, BiConsumer<Duty, Expiry> work) {
         Schema.Driven driven = all.get().get(name);
         if (driven == null) {
-            return true;
+            return Called.DONE;
         }
         Duty duty = driven.duty();
         boolean callback = isPiece && duty.hasCallbacks();

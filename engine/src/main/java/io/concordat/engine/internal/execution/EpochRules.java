@@ -65,4 +65,7 @@ public interface EpochRules {
 
     /** Whether a later change of an array that a machine has stored leaves the state alone. */
     boolean copiesArrays();
+
+    /** Whether a call that reads the date of an undated batch is undone without counting as a failure. */
+    boolean waitsForDates();
 }

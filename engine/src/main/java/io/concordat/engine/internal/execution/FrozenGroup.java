@@ -63,9 +63,13 @@ public record FrozenGroup(long index, long effectiveNanos, FrozenState view, @Nu
 
     /** The machine's own structure, for {@code restore}. */
     InputStream ownBytes() {
+        return bytesOf(own);
+    }
+
+    static ByteArrayInputStream bytesOf(@Nullable Frozen structure) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        if (own != null) {
-            write(own, bytes);
+        if (structure != null) {
+            write(structure, bytes);
         }
         return new ByteArrayInputStream(bytes.toByteArray());
     }

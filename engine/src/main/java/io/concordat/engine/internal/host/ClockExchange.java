@@ -75,7 +75,12 @@ public final class ClockExchange {
         peers.connected().forEach(this::ask);
     }
 
-    public void ask(int node) {
+    public void connected(int node) {
+        clock.reconnected(node);
+        ask(node);
+    }
+
+    private void ask(int node) {
         send(node, peers.incarnationOf(node), new ClockQuestion(clock.now()));
     }
 

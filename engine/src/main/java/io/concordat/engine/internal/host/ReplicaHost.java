@@ -469,7 +469,7 @@ public final class ReplicaHost implements AutoCloseable {
         @Override
         public void connected(int node, PeerHello theirs) {
             incarnations.greeted(node, theirs);
-            clocks.ask(node);
+            clocks.connected(node);
             groups.examine(node);
             groups.all().forEach(group -> group.connected(node, theirs));
         }

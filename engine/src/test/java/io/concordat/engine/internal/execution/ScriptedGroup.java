@@ -32,6 +32,7 @@ final class ScriptedGroup {
 
     GroupMachine machine;
     Duration now = Duration.ZERO;
+    boolean dated = true;
 
     private final EpochStart epoch;
     final FaultyKeyedStore store;
@@ -148,8 +149,8 @@ final class ScriptedGroup {
     }
 
     private List<BundleResult> apply(List<Bundle> bundles) {
-        Batch batch =
-                Batch.of(last.index() + 1, now.toNanos(), FIRST_DATE.plus(now).toEpochMilli(), bundles);
+        Batch batch = Batch.of(
+                last.index() + 1, now.toNanos(), dated ? FIRST_DATE.plus(now).toEpochMilli() : 0, bundles);
         last = LogChain.append(last.hash(), 1, batch, TestGroup.CONTEXT);
         return machine.apply(last).results();
     }

@@ -1,6 +1,7 @@
 package io.concordat.storage.internal.history;
 
 import io.concordat.batch.LogEntry;
+import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.MalformedException;
 import io.concordat.platform.internal.PortableFiles;
 import io.concordat.text.internal.Logs;
@@ -49,7 +50,8 @@ final class FileExcerpts {
         try {
             try (EntryCursor cursor = new EntryCursor(file)) {
                 for (LogEntry entry = nextReadable(cursor); entry != null; entry = nextReadable(cursor)) {
-                    if (!entry.batch().bundles().isEmpty() && entry.batch().wallMillis() < millis) {
+                    long date = entry.batch().wallMillis();
+                    if (!entry.batch().bundles().isEmpty() && BatchDate.isDate(date) && date < millis) {
                         first = entry.index() + 1;
                     }
                 }

@@ -9,6 +9,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.api.internal.Schema;
+import io.concordat.batch.internal.NoDateException;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.SkipsTime;
 import io.concordat.engine.internal.execution.diagnosis.RecordFormats.OpenedMap;
@@ -211,7 +212,7 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime, MachineW
         try {
             return Objects.requireNonNull(work.get(), "it returned null");
         } catch (Throwable e) {
-            if (storeHasFailed()) {
+            if (storeHasFailed() || NoDateException.hasCaused(e)) {
                 throw e;
             }
             // The engine executes a batch again after a failed nextDeadline, with other writes. After an error

@@ -8,8 +8,8 @@ import io.concordat.protocol.Message;
 import io.concordat.transport.Transport.Lane;
 
 /**
- * Asks a node for its wall clock, or answers that. It relies on the connection and is not signed: a node can only lie
- * about its own clock.
+ * Asks a node for its wall clock, or answers that. It relies on the connection and is not signed: under PBFT only
+ * the wall clock counts, about which a node can lie anyway.
  */
 public sealed interface ClockMessage extends Message {
     /** No cluster has this group, so the frames reach no group, and release 0.14 ignores them. */

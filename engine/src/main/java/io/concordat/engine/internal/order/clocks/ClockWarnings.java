@@ -21,13 +21,13 @@ public final class ClockWarnings {
         String date =
                 switch (standing.basis()) {
                     case TOO_FEW_CLOCKS, AGREEING_MAJORITY -> null;
-                    case LAST_AGREED_DATE -> "continues from the last one on which they agreed";
-                    case EARLIEST_CLOCK -> "is that of the earliest clock";
-                    case DIFFERING_CLOCKS -> "is the median of clocks that differ";
+                    case LAST_AGREED_DATE -> "the cluster's date continues from the last one on which they agreed";
+                    case NO_DATE -> "this node knows no date, and commands that need one are refused while it leads";
+                    case DIFFERING_CLOCKS -> "the cluster's date is the median of clocks that differ";
                 };
         return date == null
                 ? null
-                : "no majority of the voters has clocks that agree, so the cluster's date " + date
+                : "no majority of the voters has clocks that agree, so " + date
                         + ". Correct the clocks, and start the voters that are down";
     }
 
@@ -37,9 +37,9 @@ public final class ClockWarnings {
         long ahead = standing.aheadMillis();
         if (condition != null && now >= allWarnedAt + REPEAT_MILLIS) {
             allWarnedAt = now;
-            log.accept("The date may be wrong: " + condition + ".");
+            log.accept("The clocks need attention: " + condition + ".");
         }
-        if (Math.abs(ahead) > VoterClocks.AGREEMENT && now >= ownWarnedAt + REPEAT_MILLIS) {
+        if (Math.abs(ahead) > Offsets.AGREEMENT && now >= ownWarnedAt + REPEAT_MILLIS) {
             ownWarnedAt = now;
             log.accept("This node's clock is " + Math.round(Math.abs(ahead) / 1e3)
                     + (ahead > 0 ? " s behind" : " s ahead of")

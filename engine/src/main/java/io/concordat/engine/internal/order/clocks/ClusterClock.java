@@ -4,10 +4,12 @@ import io.concordat.batch.internal.BatchDate;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.protocol.Dates;
 import io.concordat.runtime.HostRuntime.Clock;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +18,10 @@ import org.jspecify.annotations.Nullable;
  * monotonic clock, in milliseconds. Thread-safe.
  *
  * <p>Unlike TigerBeetle's primary, a leader never waits for the clocks to agree, because most groups read no date.
- * Under Raft it continues from the last date on which a majority has agreed. Without one it takes the earliest clock
- * that the log does not refute, because a timer that runs early cannot be undone.
+ * Under Raft it continues from the last date on which a majority has agreed, and without one it has no date. A date
+ * that is carried forward is only as good as the monotonic clock, which NTP slews and a suspension stops. So it counts
+ * only while some voter's clock shows it, and no voter carries another date that a clock shows too. The voters that a
+ * leader hears include one with a right clock, so that never rules out a right date for long.
  */
 public final class ClusterClock {
     private static final long UNKNOWN = Long.MIN_VALUE;
@@ -36,13 +40,16 @@ public final class ClusterClock {
     private volatile long logged = BatchDate.NONE;
     private volatile long lastOwn;
     private long forgotAt; // under this
+    private long jumpedAt; // under this
+    /** The sum of the jumps since {@link #forgotAt}. */
+    private long mayHaveLost; // under this
 
     /** What the date rests on. */
     public enum Basis {
         TOO_FEW_CLOCKS,
         AGREEING_MAJORITY,
         LAST_AGREED_DATE,
-        EARLIEST_CLOCK,
+        NO_DATE,
         DIFFERING_CLOCKS
     }
 
@@ -57,6 +64,7 @@ public final class ClusterClock {
         this.clock = clock;
         this.lastOwn = own();
         this.forgotAt = now() - READING_LIFE;
+        this.jumpedAt = forgotAt;
     }
 
     /** {@code ask} runs when new readings are needed at once. It is called under a lock, and must not block. */
@@ -87,7 +95,7 @@ public final class ClusterClock {
     /**
      * {@code node} has answered the question that was sent at {@code askedAt}. All values are only its claims.
      *
-     * @param agreedMillis its {@link #agreedMillis}, from which a node continues that was restarted or suspended
+     * @param agreedMillis its {@link #agreedMillis}, from which a node continues that knows none
      */
     public synchronized void answered(int node, long askedAt, long wallMillis, long agreedMillis) {
         long now = now();
@@ -95,12 +103,14 @@ public final class ClusterClock {
         if (askedAt > now || askedAt < forgotAt || (before != null && askedAt < before.askedAt())) {
             return;
         }
-        Reading reading = Reading.of(BatchDate.nearest(wallMillis), askedAt, now);
+        Reading fresh = Reading.of(wallMillis, agreedMillis, askedAt, now);
+        Reading reading = askedAt <= jumpedAt ? fresh.afterLosing(mayHaveLost) : fresh;
         readings.put(node, before == null ? reading : reading.after(before));
-        // A suspended node has lost time, and none gains any, so the later date is the better one.
-        if (BatchDate.isDate(agreedMillis) && agreedMillis - now - JUMP > agreed) {
-            agreed = agreedMillis - now;
-        }
+    }
+
+    /** A connection has ended, perhaps because this host stood still with both its clocks, which shows no jump. */
+    public void reconnected(int node) {
+        readings.remove(node);
     }
 
     /** Drops old readings, and notes the date if a majority of {@code voters} agrees on it. */
@@ -110,60 +120,122 @@ public final class ClusterClock {
         long own = own();
         forgetAfterJump(own);
         VoterClocks clocks = clocksOf(voters, own);
-        Basis basis = basis(clocks, faults);
-        if (basis == Basis.AGREEING_MAJORITY) {
-            agreed = clocks.median(own);
+        if (clocks.suffice(faults) && clocks.majorityAgrees()) {
+            agreed = clocks.median();
+        } else if (clocks.suffice(faults) && faults == FaultModel.CRASH) {
+            takeWord(voters, clocks);
         }
+        Basis basis = basis(voters, clocks, faults, agreed);
         boolean trusted = basis == Basis.AGREEING_MAJORITY || basis == Basis.LAST_AGREED_DATE;
-        return new Standing(basis, trusted ? offset(basis, clocks, own) - own : 0);
+        return new Standing(basis, trusted ? agreed - own : 0);
     }
 
-    /** Null while this node has the clocks of too few {@code voters}. */
+    /** A node that was restarted or suspended, or whose date has drifted from all clocks, continues a voter's date. */
+    private void takeWord(List<Integer> voters, VoterClocks clocks) {
+        if (agreed != UNKNOWN && clocks.refute(Offsets.exactly(agreed))) {
+            agreed = UNKNOWN;
+        }
+        if (agreed == UNKNOWN) {
+            agreed = wordsOf(voters, clocks)
+                    .mapToLong(word -> word.guess(lastOwn))
+                    .findFirst()
+                    .orElse(UNKNOWN);
+        }
+    }
+
+    /** The dates that other voters call agreed, as far as they are credible. */
+    private Stream<Offsets> wordsOf(List<Integer> voters, VoterClocks clocks) {
+        return voters.stream()
+                .flatMap(node -> Stream.ofNullable(readings.get(node)))
+                .flatMap(reading -> Stream.ofNullable(reading.word()))
+                .filter(word -> isCredible(word, clocks));
+    }
+
+    private boolean isCredible(Offsets date, VoterClocks clocks) {
+        return clocks.confirm(date) && now() + date.most() + Offsets.AGREEMENT >= logged;
+    }
+
+    /** Null while this node has the clocks of too few {@code voters}, or no date follows from them. */
     public @Nullable Dates dates(List<Integer> voters, FaultModel faults) {
+        return dates(voters, faults, () -> null);
+    }
+
+    /** As above, but null only for too few clocks. Without an agreed date, the present is {@link BatchDate#NONE}. */
+    @Nullable
+    Dates datesOrNone(List<Integer> voters, FaultModel faults) {
+        return dates(voters, faults, () -> GroupClock.UNDATED);
+    }
+
+    /**
+     * For an engine revision in which a batch needs a date. Without an agreed one, this takes the earliest clock that
+     * the log does not refute, because a timer that runs early cannot be undone.
+     */
+    @Nullable
+    Dates datesOrGuess(List<Integer> voters, FaultModel faults) {
+        return dates(
+                voters,
+                faults,
+                () -> Dates.exactly(
+                        BatchDate.nearest(now() + clocksOf(voters, own()).earliestSince(logged - now()))));
+    }
+
+    private @Nullable Dates dates(List<Integer> voters, FaultModel faults, Supplier<@Nullable Dates> withoutDate) {
         long now = now();
         long own = BatchDate.nearest(clock.wallMillis()) - now;
         if (own - lastOwn > JUMP) {
             forgetAfterJump(own);
         }
+        long carried = agreed;
         VoterClocks clocks = clocksOf(voters, own);
-        Basis basis = basis(clocks, faults);
-        return basis == Basis.TOO_FEW_CLOCKS
-                ? null
-                : new Dates(
-                        BatchDate.nearest(now + offset(basis, clocks, own)),
-                        now + clocks.earliest(faults),
-                        now + clocks.latest(faults));
+        Basis basis = basis(voters, clocks, faults, carried);
+        if (basis == Basis.TOO_FEW_CLOCKS) {
+            return null;
+        } else if (basis == Basis.NO_DATE) {
+            return withoutDate.get();
+        }
+        long present = now + (basis == Basis.LAST_AGREED_DATE ? carried : clocks.median());
+        return new Dates(BatchDate.nearest(present), now + clocks.earliest(faults), now + clocks.latest(faults));
     }
 
     /**
-     * The monotonic clock stands still while a machine is suspended, so the readings are behind afterwards. The only
-     * sign is a forward jump of the wall clock. A clock that keeps jumping must not keep this node without a date.
+     * The monotonic clock stands still while a machine is suspended, so the readings and the agreed date are behind
+     * afterwards. The only sign is a forward jump of the wall clock. A clock that keeps jumping must not keep this node
+     * from proposing, so further jumps only widen the readings.
      */
     private synchronized void forgetAfterJump(long own) {
-        boolean jumped = own - lastOwn > JUMP;
-        lastOwn = own;
-        if (jumped && now() - forgotAt >= READING_LIFE) {
-            forgotAt = now();
-            readings.clear();
-            askPeers.run();
+        long jump = own - lastOwn;
+        if (jump > JUMP) {
+            agreed = UNKNOWN;
+            jumpedAt = now();
+            if (jumpedAt - forgotAt >= READING_LIFE) {
+                forgotAt = jumpedAt;
+                mayHaveLost = 0;
+                readings.clear();
+                askPeers.run();
+            } else {
+                mayHaveLost += jump;
+                readings.replaceAll((node, reading) -> reading.afterLosing(jump));
+            }
         }
+        // Last, because other threads take no lock unless they see a jump.
+        lastOwn = own;
     }
 
     private VoterClocks clocksOf(List<Integer> voters, long own) {
-        long[] heard = new long[voters.size()];
-        int count = 0;
+        List<Offsets> heard = new ArrayList<>(voters.size());
         for (int node : voters) {
             Reading reading = readings.get(node);
             if (node == self) {
-                heard[count++] = own;
+                heard.add(Offsets.exactly(own));
             } else if (reading != null) {
-                heard[count++] = reading.offset(own);
+                heard.add(reading.clock());
             }
         }
-        return new VoterClocks(Arrays.copyOf(heard, count), voters.size());
+        long carried = agreed;
+        return new VoterClocks(heard, voters.size(), own, carried == UNKNOWN ? own : carried);
     }
 
-    private Basis basis(VoterClocks clocks, FaultModel faults) {
+    private Basis basis(List<Integer> voters, VoterClocks clocks, FaultModel faults, long carried) {
         if (!clocks.suffice(faults)) {
             return Basis.TOO_FEW_CLOCKS;
         } else if (clocks.majorityAgrees()) {
@@ -172,14 +244,11 @@ public final class ClusterClock {
             // Backups could not check a date that the primary has carried forward.
             return Basis.DIFFERING_CLOCKS;
         }
-        return agreed == UNKNOWN ? Basis.EARLIEST_CLOCK : Basis.LAST_AGREED_DATE;
-    }
-
-    private long offset(Basis basis, VoterClocks clocks, long own) {
-        return switch (basis) {
-            case LAST_AGREED_DATE -> agreed;
-            case EARLIEST_CLOCK -> clocks.earliestSince(logged - now());
-            default -> clocks.median(own);
-        };
+        Offsets date = Offsets.exactly(carried);
+        return carried != UNKNOWN
+                        && isCredible(date, clocks)
+                        && wordsOf(voters, clocks).noneMatch(date::differsFrom)
+                ? Basis.LAST_AGREED_DATE
+                : Basis.NO_DATE;
     }
 }

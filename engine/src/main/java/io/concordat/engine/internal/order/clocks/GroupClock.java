@@ -1,5 +1,6 @@
 package io.concordat.engine.internal.order.clocks;
 
+import io.concordat.batch.internal.BatchDate;
 import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Membership.Member;
 import io.concordat.config.internal.FaultModel;
@@ -7,12 +8,16 @@ import io.concordat.engine.HostSetup;
 import io.concordat.protocol.Dates;
 import io.concordat.runtime.HostRuntime.Clock;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The date for one group in one epoch. Thread-safe. */
 @FunctionalInterface
 public interface GroupClock {
+    /** The leader proposes, but its batches have no date. */
+    Dates UNDATED = Dates.exactly(BatchDate.NONE);
+
     /** Null while there is none, so that nothing may be proposed or judged. */
     @Nullable
     Dates now();
@@ -27,13 +32,14 @@ public interface GroupClock {
         List<Integer> voters =
                 epoch.genesis().members().stream().map(Member::node).toList();
         FaultModel faults = FaultModel.of(epoch.protocol().replies().everyMember());
+        // A Byzantine primary could refuse commands with an undated batch.
+        boolean mayLack = epoch.epoch().revision() >= Revisions.DATE_OR_REFUSAL && faults == FaultModel.CRASH;
+        GroupClock agreed =
+                mayLack ? () -> cluster.datesOrNone(voters, faults) : () -> cluster.datesOrGuess(voters, faults);
         if (Set.of("raft", "pbft").contains(epoch.protocol().name())) {
-            return () -> cluster.dates(voters, faults);
+            return agreed;
         }
         // A program's own protocol may commit without a majority.
-        return () -> {
-            Dates agreed = cluster.dates(voters, faults);
-            return agreed == null ? Dates.exactly(own.wallMillis()) : agreed;
-        };
+        return () -> Objects.requireNonNullElse(agreed.now(), mayLack ? UNDATED : Dates.exactly(own.wallMillis()));
     }
 }

@@ -1,33 +1,42 @@
 package io.concordat.engine.internal.order.clocks;
 
+import io.concordat.batch.internal.BatchDate;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What this node knows of a peer's wall clock: by how much it is ahead of this node's monotonic clock. The peer has
  * read its clock at some time between the question and the answer, so that is an interval as wide as the round trip.
  * All values are milliseconds, and times are on this node's monotonic clock.
+ *
+ * @param wordAhead by how much the date that the peer calls agreed is ahead of its wall clock; null if it knows none
  */
-record Reading(long least, long most, long askedAt, long answeredAt) {
-    /** Monotonic clocks differ in their pace by at most one part in this many, as leases assume too. */
-    private static final long DRIFT = 100;
-    /** Clocks that are this close count as equal. */
-    private static final long PRECISION = 100;
+record Reading(Offsets clock, @Nullable Long wordAhead, long askedAt, long answeredAt) {
+    /** Clocks differ in their pace by at most one part in this many: chrony slews each by up to a twelfth. */
+    private static final long DRIFT = 5;
 
-    static Reading of(long wallMillis, long askedAt, long answeredAt) {
-        return new Reading(wallMillis - answeredAt, wallMillis - askedAt, askedAt, answeredAt);
+    static Reading of(long wallMillis, long agreedMillis, long askedAt, long answeredAt) {
+        long wall = BatchDate.nearest(wallMillis);
+        Long wordAhead = BatchDate.isDate(agreedMillis) ? agreedMillis - wall : null;
+        return new Reading(new Offsets(wall - answeredAt, wall - askedAt), wordAhead, askedAt, answeredAt);
     }
 
     /** An answer that has waited on a slow link keeps the precision of earlier ones, unless the clock was set since. */
     Reading after(Reading earlier) {
         long drift = (answeredAt - earlier.answeredAt) / DRIFT + 1;
-        long from = Math.max(least, earlier.least - drift);
-        long to = Math.min(most, earlier.most + drift);
-        return from <= to ? new Reading(from, to, askedAt, answeredAt) : this;
+        long from = Math.max(clock.least(), earlier.clock.least() - drift);
+        long to = Math.min(clock.most(), earlier.clock.most() + drift);
+        return from <= to ? new Reading(new Offsets(from, to), wordAhead, askedAt, answeredAt) : this;
     }
 
-    /**
-     * The best guess of the peer's offset. It is this node's {@code own} unless the reading shows a difference, so a
-     * slow link between two right clocks adds no error.
-     */
-    long offset(long own) {
-        return own >= least - PRECISION && own <= most + PRECISION ? own : least + (most - least) / 2;
+    /** This reading if the monotonic clock may have stood still for {@code lost} since the question. */
+    Reading afterLosing(long lost) {
+        long most = Math.min(clock.most() + lost, BatchDate.nearest(Long.MAX_VALUE) - askedAt);
+        return new Reading(new Offsets(clock.least(), most), wordAhead, askedAt, answeredAt);
+    }
+
+    /** The date that the peer calls agreed; null if it knows none. */
+    @Nullable
+    Offsets word() {
+        return wordAhead == null ? null : new Offsets(clock.least() + wordAhead, clock.most() + wordAhead);
     }
 }

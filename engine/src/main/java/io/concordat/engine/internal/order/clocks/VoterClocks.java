@@ -2,6 +2,7 @@ package io.concordat.engine.internal.order.clocks;
 
 import io.concordat.config.internal.FaultModel;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The clocks of those voters that this node has heard from, and what follows from them. All values are milliseconds.
@@ -11,16 +12,22 @@ import java.util.Arrays;
  * ones.
  */
 final class VoterClocks {
-    /** Clocks agree if they are at most this far apart. The alert rule has the same value. */
-    static final long AGREEMENT = 5_000;
-
+    private final List<Offsets> heard;
+    /** The best guess of each clock. */
     private final long[] sorted;
-    private final int voters;
 
-    /** Keeps and sorts {@code heard}. */
-    VoterClocks(long[] heard, int voters) {
-        this.sorted = heard;
+    private final int voters;
+    private final long own;
+
+    /** @param expected stands for each clock whose reading is wide and allows it, so that those favour no clock */
+    VoterClocks(List<Offsets> heard, int voters, long own, long expected) {
+        this.heard = heard;
         this.voters = voters;
+        this.own = own;
+        this.sorted = new long[heard.size()];
+        for (int i = 0; i < sorted.length; i++) {
+            sorted[i] = heard.get(i).guess(heard.get(i).isNarrow() ? own : expected);
+        }
         Arrays.sort(sorted);
     }
 
@@ -30,8 +37,13 @@ final class VoterClocks {
     }
 
     boolean majorityAgrees() {
-        for (int last = majority() - 1; last < sorted.length; last++) {
-            if (sorted[last] - sorted[last - majority() + 1] <= AGREEMENT) {
+        for (Offsets first : heard) {
+            Offsets window = new Offsets(first.least(), first.least() + Offsets.AGREEMENT);
+            int within = 0;
+            for (Offsets clock : heard) {
+                within += clock.agreesWith(window) ? 1 : 0;
+            }
+            if (within >= majority()) {
                 return true;
             }
         }
@@ -42,10 +54,18 @@ final class VoterClocks {
         return FaultModel.CRASH.quorum(voters);
     }
 
-    /**
-     * Of an even number of clocks, any value between the middle two is a median. This is the nearest to {@code own}.
-     */
-    long median(long own) {
+    /** Whether some clock shows {@code date}. */
+    boolean confirm(Offsets date) {
+        return heard.stream().anyMatch(date::agreesWith);
+    }
+
+    /** Whether no clock can show {@code date}. */
+    boolean refute(Offsets date) {
+        return heard.stream().allMatch(date::differsFrom);
+    }
+
+    /** Of an even number of clocks, any value between the middle two is a median. This is the nearest to the own. */
+    long median() {
         return Math.max(sorted[(sorted.length - 1) / 2], Math.min(own, sorted[sorted.length / 2]));
     }
 
@@ -57,7 +77,7 @@ final class VoterClocks {
     /** The earliest clock that is not plainly before {@code past}; the earliest of all if each one is. */
     long earliestSince(long past) {
         return Arrays.stream(sorted)
-                .filter(clock -> clock >= past - AGREEMENT)
+                .filter(clock -> clock >= past - Offsets.AGREEMENT)
                 .findFirst()
                 .orElse(sorted[0]);
     }

@@ -5,6 +5,7 @@ import static io.concordat.config.internal.FaultModel.CRASH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.internal.BatchDate;
+import io.concordat.config.internal.FaultModel;
 import io.concordat.engine.internal.order.clocks.ClusterClock.Basis;
 import io.concordat.engine.internal.order.clocks.ClusterClock.Standing;
 import io.concordat.protocol.Dates;
@@ -100,29 +101,138 @@ class ClusterClockTest {
         for (int second = 0; second < 60; second++) {
             pass(1_000);
             clock.review(THREE, CRASH);
-            hear(2, 0);
+            // A jump ahead may have been a suspension, after which only a voter's word helps.
+            clock.answered(2, monotonic, right, error > 0 ? right : BatchDate.NONE);
+            clock.review(THREE, CRASH);
             assertThat(raftError()).isZero();
         }
         assertThat(clock.review(THREE, CRASH).basis()).isEqualTo(Basis.LAST_AGREED_DATE);
     }
 
     @Test
-    void aRestartedNodeTakesTheEarliestClockUnlessAPeerHasAnAgreedDate() {
-        restartWith(YEAR);
+    void aRestartedNodeHasNoDateUnlessAVoterHasAnAgreedOne() {
+        restartWith(-HOUR);
         hear(2, 0);
-        assertThat(raftError()).isZero();
         assertThat(clock.review(THREE, CRASH))
                 .as("either clock may be the wrong one")
-                .isEqualTo(new Standing(Basis.EARLIEST_CLOCK, 0));
+                .isEqualTo(new Standing(Basis.NO_DATE, 0));
+        assertThat(clock.dates(THREE, CRASH)).isNull();
+        assertThat(clock.datesOrNone(THREE, CRASH)).isEqualTo(GroupClock.UNDATED);
+        assertThat(clock.agreedMillis()).isEqualTo(BatchDate.NONE);
+
+        clock.answered(9, monotonic, right, right);
+        assertThat(clock.review(THREE, CRASH).basis())
+                .as("after a learner's word")
+                .isEqualTo(Basis.NO_DATE);
+
+        clock.answered(2, monotonic, right, right);
+        assertThat(clock.review(THREE, CRASH)).isEqualTo(new Standing(Basis.LAST_AGREED_DATE, HOUR));
+        assertThat(raftError()).isZero();
+    }
+
+    @Test
+    void whereABatchNeedsADateTheEarliestClockThatTheLogAllowsStandsIn() {
+        restartWith(YEAR);
+        hear(2, 0);
+        assertThat(clock.datesOrGuess(THREE, CRASH).present()).isEqualTo(right);
 
         restartWith(-HOUR);
         hear(2, 0);
-        assertThat(clock.review(THREE, CRASH).basis()).isEqualTo(Basis.EARLIEST_CLOCK);
-        assertThat(raftError()).isEqualTo(-HOUR);
-        assertThat(clock.agreedMillis()).isEqualTo(BatchDate.NONE);
+        assertThat(clock.datesOrGuess(THREE, CRASH).present()).isEqualTo(right - HOUR);
+        clock.logged(right - 1_000);
+        assertThat(clock.datesOrGuess(THREE, CRASH).present()).isEqualTo(right);
+    }
 
-        clock.answered(2, monotonic, right, right);
+    /** The own clock is wrong, a date is agreed, and node 3 has stopped since. */
+    private void agreeAndLoseNodeThree(List<Integer> voters, FaultModel faults, long error) {
+        restartWith(error);
+        voters.stream().skip(1).forEach(node -> hear(node, 0));
+        for (int second = 0; second < 15; second++) {
+            clock.review(voters, faults);
+            pass(1_000);
+            voters.stream().filter(node -> node != 1 && node != 3).forEach(node -> hear(node, 0));
+        }
+    }
+
+    private void hearAfterPause(int node, long pause, List<Integer> voters, FaultModel faults) {
+        long askedAt = monotonic;
+        for (long paused = 0; paused < pause; paused += 1_000) {
+            pass(1_000);
+            voters.stream().filter(other -> other > 3).forEach(other -> hear(other, 0));
+            clock.review(voters, faults);
+        }
+        clock.answered(node, askedAt, right, BatchDate.NONE);
+        clock.review(voters, faults);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {9_000, 22_000, 40_000})
+    void aLateAnswerConfirmsNoWrongClock(long pause) {
+        agreeAndLoseNodeThree(THREE, CRASH, pause - 2_000);
+
+        hearAfterPause(2, pause, THREE, CRASH);
+        assertThat(clock.agreedMillis()).isEqualTo(right);
+        assertThat(clock.datesOrNone(THREE, CRASH).present()).isIn(right, BatchDate.NONE);
+
+        hear(2, 0);
         assertThat(raftError()).isZero();
+    }
+
+    @Test
+    void aLateAnswerDoesNotMoveTheDateOfAPrimaryTowardsItsClock() {
+        agreeAndLoseNodeThree(FOUR, BYZANTINE, 20_000);
+
+        hearAfterPause(2, 22_000, FOUR, BYZANTINE);
+
+        assertThat(clock.dates(FOUR, BYZANTINE).present()).isEqualTo(right);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 9})
+    void aWordThatNoClockShowsChangesNoKnownDate(int node) {
+        agreeAndLoseNodeThree(THREE, CRASH, 20_000);
+
+        clock.answered(node, monotonic, right, right + YEAR);
+        clock.review(THREE, CRASH);
+
+        assertThat(raftError()).isZero();
+    }
+
+    @Test
+    void aWordThatTheLogRefutesIsNotTaken() {
+        clock.logged(right - 1_000);
+        clock.answered(2, monotonic, right - HOUR, right - HOUR);
+
+        assertThat(clock.review(THREE, CRASH).basis()).isEqualTo(Basis.NO_DATE);
+    }
+
+    @Test
+    void aSuspensionDiscardsTheAgreedDateEvenIfAWrongClockStillShowsIt() {
+        hear(2, 0);
+        clock.review(THREE, CRASH);
+        pass(1_000);
+        right += HOUR;
+        clock.review(THREE, CRASH);
+
+        hear(2, -HOUR);
+
+        assertThat(clock.review(THREE, CRASH).basis()).isEqualTo(Basis.NO_DATE);
+    }
+
+    @Test
+    void aDateThatSlewingHasMovedAwayFromAllClocksGivesWayToAVotersWord() {
+        agreeAndLoseNodeThree(THREE, CRASH, HOUR);
+
+        for (int second = 0; second < 600; second++) {
+            right += 83;
+            ownError -= 83;
+            pass(917);
+            clock.answered(2, monotonic, right, right);
+            clock.review(THREE, CRASH);
+            Dates dates = clock.dates(THREE, CRASH);
+            assertThat(dates == null ? 0 : dates.present() - right).isBetween(-5_000L, 0L);
+        }
+        assertThat(clock.dates(THREE, CRASH)).isNotNull();
     }
 
     @Test
@@ -146,28 +256,37 @@ class ClusterClockTest {
     }
 
     @Test
-    void aNodeWhoseClocksHaveBothStoodStillTakesTheAgreedDateOfAPeer() {
+    void twoCarriedDatesThatEachHaveAClockGiveNoDate() {
         hear(2, 0);
         clock.review(THREE, CRASH);
+        // Both clocks of this node stand still.
         right += HOUR;
         ownError = -HOUR;
         pass(1_000);
 
         clock.answered(2, monotonic, right, right);
+        assertThat(clock.review(THREE, CRASH).basis()).isEqualTo(Basis.NO_DATE);
 
-        assertThat(clock.review(THREE, CRASH)).isEqualTo(new Standing(Basis.LAST_AGREED_DATE, HOUR));
+        hear(3, 0);
         assertThat(raftError()).isZero();
     }
 
     @Test
-    void aClockThatKeepsJumpingLeavesTheNodeItsDate() {
+    void aClockThatKeepsJumpingNeitherStopsProposalsNorMisdatesThem() {
         ownError += HOUR;
         clock.review(THREE, CRASH);
+        pass(1);
         hear(2, 0);
         hear(3, 0);
         for (int jump = 0; jump < 50; jump++) {
-            ownError += HOUR;
-            pass(100);
+            // Every other jump is a suspension.
+            right += jump % 2 * HOUR;
+            ownError += (1 - jump % 2) * HOUR;
+            pass(50);
+            assertThat(clock.datesOrNone(THREE, CRASH)).isEqualTo(GroupClock.UNDATED);
+            pass(50);
+            hear(2, 0);
+            hear(3, 0);
             assertThat(raftError()).isZero();
         }
     }
@@ -188,7 +307,7 @@ class ClusterClockTest {
         hear(3, 0);
         hearSlowly(2, 0, 4_000);
         hearSlowly(3, 0, 4_000);
-        assertThat(raftError()).isBetween(-100L, 100L);
+        assertThat(raftError()).as("without the early answers, 2 s").isBetween(-1_000L, 0L);
 
         hear(2, HOUR);
         hear(3, HOUR);

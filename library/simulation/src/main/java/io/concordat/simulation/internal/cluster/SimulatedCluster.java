@@ -1,17 +1,13 @@
 package io.concordat.simulation.internal.cluster;
 
-import io.concordat.batch.internal.BatchDate;
 import io.concordat.change.Roster;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.client.internal.KnownEpochs;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.link.ClientSetup;
 import io.concordat.crypto.Signer;
-import io.concordat.engine.internal.order.clocks.ClockMessage;
-import io.concordat.engine.internal.order.clocks.ClockMessage.ClockAnswer;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.RandomSource;
-import io.concordat.simulation.internal.byzantine.ClockFrames;
 import io.concordat.simulation.internal.network.SimulatedNetwork.NetworkObserver;
 import io.concordat.simulation.internal.plan.HandoverStep;
 import io.concordat.simulation.internal.plan.SimulationPlan;
@@ -133,11 +129,6 @@ public final class SimulatedCluster extends SimulatedWorld implements NetworkObs
         time.fold(frame.length() * 64L + to);
         if (frame.kind() == Frame.Kind.PEER && frame.group() >= 0 && frame.group() < possibleGroups()) {
             node(from).monitor(frame.group()).messages.sent(to, frame);
-        } else if (frame.group() == ClockMessage.GROUP) {
-            ClockAnswer answer = ClockFrames.answerIn(frame);
-            if (answer != null) {
-                clocks.hasAgreedDate(from, answer.agreedMillis() != BatchDate.NONE);
-            }
         }
     }
 

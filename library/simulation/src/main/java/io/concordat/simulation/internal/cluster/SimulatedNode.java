@@ -76,7 +76,7 @@ public final class SimulatedNode {
     private final List<ReplicaMonitor> monitors = new ArrayList<>();
     private final Map<Integer, MemberMachines> machines = new TreeMap<>();
     private final SimulatedWorld world;
-    private final WallClocks clocks;
+
     private final boolean byzantine;
     private final @Nullable MachineCpu cpu;
     private Incarnation incarnation;
@@ -93,7 +93,7 @@ public final class SimulatedNode {
 
     /** @param history in the files with which it is set up */
     SimulatedNode(int number, SimulatedWorld world, WallClocks clocks, EpochHistory history) {
-        this.clocks = clocks;
+
         this.number = number;
         this.world = world;
         this.clock = new NodeClock(world.time, world.random.nextLong() >>> 4);
@@ -366,7 +366,7 @@ public final class SimulatedNode {
         Incarnation next = new Incarnation(number, incarnation.number() + 1, name());
         cpu().ifPresent(own -> next.runOn(new BilledProcess(world.time, next, own)));
         incarnation = next;
-        clocks.hasAgreedDate(number, false);
+
         mayFail = byzantine || disk.faults().failNextSync;
         world.time.after(0, next, Activity.CONTROL, () -> boot(next));
     }

@@ -29,7 +29,7 @@ public final class ClientInvariants {
     /** Too many reads of the client wait, the state machine has thrown, or its answer is too long. */
     private static final Set<String> FINAL_FOR_READS = Set.of("BUSY", "INTERNAL", "REPLY_DROPPED");
 
-    private static final Set<String> UNDONE = Set.of("FAILED", "STATE_FULL");
+    private static final Set<String> UNDONE = Set.of("FAILED", "STATE_FULL", "NO_DATE");
 
     private final Checks checks;
     private final Workload.Model model;

@@ -27,6 +27,11 @@ public final class DateInvariants {
                         + latest + ", although only a minority of the clocks is wrong");
     }
 
+    /** A correct Raft leader proposes a batch without a date. */
+    public void stampsNone(int node, boolean excused) {
+        checks.require(excused, "date-is-known", () -> "node " + node + " proposes no date, although it must know one");
+    }
+
     public void called(int node, boolean withDate) {
         checks.require(withDate, "every-call-has-a-date", () -> "node " + node + " calls its machine without a date");
     }

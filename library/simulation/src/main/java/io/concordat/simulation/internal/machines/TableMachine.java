@@ -8,9 +8,11 @@ import io.concordat.api.KeyedStore;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
+import io.concordat.api.internal.EngineCall;
 import io.concordat.bytes.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Table} beside another machine, which gets all other requests and has only keyed state. */
@@ -55,7 +57,15 @@ final class TableMachine implements StateMachine {
     public Bytes apply(Command command) {
         TableCommand decoded = TableCommand.decode(command.bytes());
         last = decoded;
-        return decoded == null ? other.apply(command) : decoded.run(table, rows, command.revision());
+        if (decoded == null) {
+            return other.apply(command);
+        }
+        Bytes reply = decoded.run(table, rows, command.revision());
+        if (command.number() % 2 == 0 && EngineCall.of(command).awaitsDate()) {
+            // It throws after the writes, which the engine must undo wherever the rows are kept.
+            Objects.requireNonNull(command.date());
+        }
+        return reply;
     }
 
     @Override

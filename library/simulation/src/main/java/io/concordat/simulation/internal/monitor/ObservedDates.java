@@ -2,6 +2,7 @@ package io.concordat.simulation.internal.monitor;
 
 import io.concordat.batch.Batch;
 import io.concordat.batch.GroupContext;
+import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.parts.Revisions;
 import io.concordat.change.internal.settings.DateTolerance;
@@ -21,6 +22,7 @@ final class ObservedDates {
     private final int node;
     private final GroupContext context;
     private final boolean ofCluster;
+    private final boolean mayLack;
     private final long toleranceMillis;
 
     ObservedDates(WallClocks clocks, DateInvariants invariants, Clock own, ProtocolStart start, boolean pbft) {
@@ -30,15 +32,18 @@ final class ObservedDates {
         this.node = start.self();
         this.context = start.context();
         this.ofCluster = start.epoch().revision() >= Revisions.CLUSTER_CLOCK;
+        this.mayLack = !pbft && start.epoch().revision() >= Revisions.DATE_OR_REFUSAL;
         this.toleranceMillis =
                 pbft ? DateTolerance.millis(start.settings(), start.epoch().revision()) : DateTolerance.OFF;
     }
 
     void stepped(Event event) {
-        if (event instanceof Event.Proposed proposed && ofCluster && clocks.tolerable()) {
+        if (event instanceof Event.Proposed proposed && mayLack && proposed.wallMillis() == BatchDate.NONE) {
+            invariants.stampsNone(node, clocks.mayLackDate());
+        } else if (event instanceof Event.Proposed proposed && ofCluster && clocks.tolerable()) {
             long error = clocks.errorMillis();
-            // A Raft leader without an agreed date takes the earliest clock.
-            boolean mayLag = toleranceMillis == DateTolerance.OFF && clocks.mayTakeEarliestClock(node);
+            // In revision 10, a Raft leader without an agreed date takes the earliest clock.
+            boolean mayLag = !mayLack && toleranceMillis == DateTolerance.OFF && clocks.mayTakeEarliestClock();
             invariants.stamps(
                     node,
                     proposed.wallMillis(),

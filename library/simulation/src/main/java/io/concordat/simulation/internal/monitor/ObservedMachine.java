@@ -12,6 +12,7 @@ import io.concordat.api.View;
 import io.concordat.api.internal.EngineCall;
 import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.WrappedCall;
+import io.concordat.batch.internal.NoDateException;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.MachineFailure;
@@ -199,7 +200,7 @@ public final class ObservedMachine implements StateMachine, MachineWrapper {
         Bytes reply;
         try {
             reply = machine.apply(new InnerCommand(command, inner));
-        } catch (IntendedFailure e) {
+        } catch (IntendedFailure | NoDateException e) {
             invariants.execution.result(node, position, inner, command.clusterNanos(), Bytes.utf8("failed"));
             throw e;
         }

@@ -255,10 +255,10 @@ public final class ReplicaMonitor implements DiskImage.Listener {
 
     /** Its state machine is called for an entry of {@code ofEpoch}. */
     void calls(long ofEpoch, Expiry context) {
+        Set<String> dated = context.revision() >= Revisions.DATE_OR_REFUSAL ? Set.of("pbft") : Set.of("raft", "pbft");
         if (context.revision() >= Revisions.CLUSTER_CLOCK
-                && Set.of("raft", "pbft")
-                        .contains(
-                                world.decisions.configuration(ofEpoch).roster().protocol())) {
+                && dated.contains(
+                        world.decisions.configuration(ofEpoch).roster().protocol())) {
             invariants.dates.called(node, context.hasDate());
         }
     }

@@ -16,7 +16,6 @@ public final class WallClocks {
     /** A reading outlasts the correction of its clock, so no node leaves this set. */
     private final SortedSet<Integer> wrong = new TreeSet<>();
 
-    private final SortedSet<Integer> withAgreedDate = new TreeSet<>();
     private boolean demanded;
 
     public WallClocks(SimulatedWorld world) {
@@ -38,22 +37,18 @@ public final class WallClocks {
         return List.copyOf(wrong);
     }
 
-    /** For a script that knows that the logs refute each clock that is behind. */
+    /** For a script that knows that each leader can tell the date. */
     public void demandRightDates() {
         demanded = true;
     }
 
-    /** Whether the running process of {@code node} has told no peer of a date on which a majority has agreed. */
-    public boolean mayTakeEarliestClock(int node) {
-        return !demanded && !withAgreedDate.contains(node);
+    public boolean mayTakeEarliestClock() {
+        return !demanded && !wrong.isEmpty();
     }
 
-    public void hasAgreedDate(int node, boolean has) {
-        if (has) {
-            withAgreedDate.add(node);
-        } else {
-            withAgreedDate.remove(node);
-        }
+    /** Even right clocks give no date to a restarted node whose readings are all late. */
+    public boolean mayLackDate() {
+        return !demanded;
     }
 
     /** How far the cluster's date may be off now. A date that is carried forward drifts with the monotonic clock. */
