@@ -73,7 +73,7 @@ follow() {
 
 exits() { grep -- "$1" "$STATE/commands" | cut -d' ' -f1 | xargs; }
 due() { grep -E "^Notice.*(from=$1,|to=$1])" "$STATE/trade"; }
-notices() { cut -d' ' -f2- "$1/notices.txt"; }
+notices() { sed 's/^[^ ]* //; s/ [^ ]*$//' "$1/notices.txt"; }
 due_from_page() {
   [[ $1 == [bc] ]] || printf 'Notice[what=%s, number=%s, from=%s, to=%s]\n' offered 1 a d accepted 1 a d offered 2 d a withdrawn 2 d a
 }

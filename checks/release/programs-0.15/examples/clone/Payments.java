@@ -17,6 +17,7 @@ import io.concordat.node.TestCluster;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordMachine;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -36,8 +37,8 @@ public final class Payments extends RecordMachine<Payments.Request> {
     public static final String WORLD = "world";
 
     /** Every member starts it. It delivers each booked transfer, with the number of its booking. */
-    public static final OutboxRelay<Request, Object, Request.Transfer> RELAY =
-            OutboxRelay.of(CODEC, "notices", RecordCodec.of(Request.Transfer.class), Request.Sent::new);
+    public static final OutboxRelay<Request.Transfer> RELAY =
+            OutboxRelay.of("notices", RecordCodec.of(Request.Transfer.class)).untilRevision11(CODEC, Request.Sent::new);
 
     /** What can be asked. */
     public sealed interface Request {
@@ -82,7 +83,7 @@ public final class Payments extends RecordMachine<Payments.Request> {
                 state, "trail", KeyCodec.LONG, RecordCodec.of(Booking.class).asOf(version()));
         requests = new StateRequests<>(state, "ids", this, Duration.ofHours(24)).forCommand(Request.Transfer.class);
         outbox = new StateOutbox<>(
-                state, "notices", RecordCodec.of(Request.Transfer.class).asOf(version()));
+                state, "notices", RecordCodec.of(Request.Transfer.class).asOf(version())).trustingMembers();
         on.command(Request.Transfer.class, this::transfer);
         on.voidCommand(Request.Sent.class, (sent, context) -> outbox.sent(sent.through(), context));
         on.query(Request.Balance.class, (balance, context) -> balances.getOrDefault(balance.account(), 0L));
@@ -144,11 +145,11 @@ public final class Payments extends RecordMachine<Payments.Request> {
     /** Stands for the other system. A real one stores its highest number in the transaction that handles the notice. */
     private static final class Inbox {
         final BlockingQueue<String> notices = new LinkedBlockingQueue<>();
-        private long highest;
+        private final Map<String, Long> highest = new HashMap<>();
 
-        synchronized void receive(long number, Request.Transfer transfer) {
-            if (number > highest) {
-                highest = number;
+        synchronized void receive(String origin, long number, Request.Transfer transfer) {
+            if (number > highest.getOrDefault(origin, 0L)) {
+                highest.put(origin, number);
                 notices.add("notice " + number + ": " + transfer.purpose());
             }
         }
@@ -163,7 +164,7 @@ public final class Payments extends RecordMachine<Payments.Request> {
         try (TestCluster cluster = members.host("payments", Payments::new).start()) {
             Inbox inbox = new Inbox();
             for (int member : cluster.members()) {
-                RELAY.trustingMembers().start(cluster.node(member), "payments", inbox::receive);
+                RELAY.start(cluster.node(member), "payments", inbox::receive);
             }
             // One patient call, and no loop: it retries by itself while the group has no leader.
             TypedGroup<Request, Object> payments =

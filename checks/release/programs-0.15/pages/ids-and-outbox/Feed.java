@@ -1,3 +1,4 @@
+import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.OutboxRelay;
 import io.concordat.api.Query;
@@ -12,7 +13,8 @@ class Feed {
 
     static void print(ConcordatClient client) throws Exception {
         var shop = client.group("shop", RecordCodec.calls(Request.class));
-        OutboxRelay.startForParty(shop, new Unsent("feed"), n -> new Seen("feed", n), System.out::println)
-                .ended().get();
+        OutboxRelay.of("notices", Codec.UTF8)
+                .untilRevision11(RecordCodec.calls(Request.class), new Unsent("feed"), n -> new Seen("feed", n))
+                .startForParty(shop, "feed", (origin, batch) -> System.out.println(batch)).ended().get();
     }
 }

@@ -37,9 +37,9 @@ public class Shop extends RecordMachine<Shop.Request> {
     public static void main(String[] args) throws Exception {
         try (TestCluster cluster = TestCluster.raft(3).host("shop", Shop::new).start()) {
             var received = new CompletableFuture<String>();
-            var relay = OutboxRelay.of(CODEC, "shipping", Codec.UTF8, Sent::new);
+            var relay = OutboxRelay.of("shipping", Codec.UTF8).untilRevision11(CODEC, Sent::new);
             for (int member : cluster.members()) {
-                relay.start(cluster.node(member), "shop", (number, message) -> received.complete(message));
+                relay.start(cluster.node(member), "shop", (origin, number, message) -> received.complete(message));
             }
             var shop = cluster.group("shop", CODEC).within(Duration.ofMinutes(1));
             shop.call(new Order("7f3a", "tea")).get();

@@ -57,8 +57,9 @@ public class SmallRegistry extends RecordMachine<SmallRegistry.Request> {
             System.out.println(b.call(new Issue("1", "dam")).get()); // prints issued to b
 
             var received = new CompletableFuture<SortedMap<Long, String>>();
-            try (Subscription relay = OutboxRelay.startForParty(
-                    b, new Notices("b"), through -> new Seen("b", through), received::complete)) {
+            try (Subscription relay = OutboxRelay.of("notices", Codec.UTF8)
+                    .untilRevision11(CODEC, new Notices("b"), through -> new Seen("b", through))
+                    .startForParty(b, "b", (origin, batch) -> received.complete(batch))) {
                 System.out.println(received.get()); // prints {1=certified dam}
             }
         }

@@ -17,6 +17,7 @@ import io.concordat.node.TestCluster;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordMachine;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -36,8 +37,8 @@ public final class Payments extends RecordMachine<Payments.Request> {
     public static final String WORLD = "world";
 
     /** Every member starts it. It delivers each booked transfer, with the number of its booking. */
-    public static final OutboxRelay<Request, Object, Request.Transfer> RELAY =
-            OutboxRelay.of(CODEC, "notices", RecordCodec.of(Request.Transfer.class), Request.Sent::new);
+    public static final OutboxRelay<Request.Transfer> RELAY =
+            OutboxRelay.of("notices", RecordCodec.of(Request.Transfer.class));
 
     /** What can be asked. */
     public sealed interface Request {
@@ -51,9 +52,6 @@ public final class Payments extends RecordMachine<Payments.Request> {
 
         /** The sum of all balances. */
         record Total() implements Request, Query.Returning<Long> {}
-
-        /** The relay's acknowledgement. */
-        record Sent(long through) implements Request, Command.Returning<Void> {}
     }
 
     /** The reply to a transfer. */
@@ -82,9 +80,9 @@ public final class Payments extends RecordMachine<Payments.Request> {
                 state, "trail", KeyCodec.LONG, RecordCodec.of(Booking.class).asOf(version()));
         requests = new StateRequests<>(state, "ids", this, Duration.ofHours(24)).forCommand(Request.Transfer.class);
         outbox = new StateOutbox<>(
-                state, "notices", RecordCodec.of(Request.Transfer.class).asOf(version()));
+                        state, "notices", RecordCodec.of(Request.Transfer.class).asOf(version()))
+                .trustingMembers();
         on.command(Request.Transfer.class, this::transfer);
-        on.voidCommand(Request.Sent.class, (sent, context) -> outbox.sent(sent.through(), context));
         on.query(Request.Balance.class, (balance, context) -> balances.getOrDefault(balance.account(), 0L));
         on.query(Request.Total.class, (total, context) -> total());
         on.query(Request.Trail.class, (page, context) -> {
@@ -126,7 +124,7 @@ public final class Payments extends RecordMachine<Payments.Request> {
         return total[0];
     }
 
-    /** A key that may write only {@code accounts/} can transfer money, but cannot discard notices. */
+    /** A key that may write only {@code accounts/} can transfer money. */
     @Override
     protected Access commandAccess(Request request) {
         return request instanceof Request.Transfer transfer
@@ -141,14 +139,14 @@ public final class Payments extends RecordMachine<Payments.Request> {
                 : Access.READ_ALL;
     }
 
-    /** Stands for the other system. A real one stores its highest number in the transaction that handles the notice. */
+    /** Stands for the other system. A real one stores the highest number in the transaction that handles the notice. */
     private static final class Inbox {
         final BlockingQueue<String> notices = new LinkedBlockingQueue<>();
-        private long highest;
+        private final Map<String, Long> highest = new HashMap<>();
 
-        synchronized void receive(long number, Request.Transfer transfer) {
-            if (number > highest) {
-                highest = number;
+        synchronized void receive(String origin, long number, Request.Transfer transfer) {
+            if (number > highest.getOrDefault(origin, 0L)) {
+                highest.put(origin, number);
                 notices.add("notice " + number + ": " + transfer.purpose());
             }
         }
@@ -163,7 +161,7 @@ public final class Payments extends RecordMachine<Payments.Request> {
         try (TestCluster cluster = members.host("payments", Payments::new).start()) {
             Inbox inbox = new Inbox();
             for (int member : cluster.members()) {
-                RELAY.trustingMembers().start(cluster.node(member), "payments", inbox::receive);
+                RELAY.start(cluster.node(member), "payments", inbox::receive);
             }
             // One patient call, and no loop: it retries by itself while the group has no leader.
             TypedGroup<Request, Object> payments =

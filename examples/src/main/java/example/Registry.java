@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,12 +62,6 @@ public class Registry extends RecordMachine<Registry.Request> {
 
     /** Up to 100 certificates whose numbers are above {@code after}. */
     public record Certificates(long after) implements Request, Query.Returning<List<Certificate>> {}
-
-    /** The relay's query. */
-    public record Notices(String company) implements Request, Query.Returning<SortedMap<Long, Notice>> {}
-
-    /** The relay's acknowledgement. */
-    public record Seen(String company, long through) implements Request, Command.Returning<Boolean> {}
 
     /** The reply to a command. */
     public sealed interface Reply {}
@@ -121,8 +114,6 @@ public class Registry extends RecordMachine<Registry.Request> {
                 Accept.class, (accept, context) -> asCompany(accept.id(), context, by -> accept(accept, by, context)));
         on.command(Retire.class, (retire, context) -> asCompany(retire.id(), context, by -> retire(retire, by)));
         on.query(Certificates.class, (page, context) -> certificatesAfter(page.after()));
-        on.query(Notices.class, (notices, context) -> outboxes.unsent(notices.company()));
-        on.command(Seen.class, (seen, context) -> outboxes.sent(seen.company(), seen.through(), context));
     }
 
     /** The keys of company a are named {@code member-a} or {@code a.SOMETHING}. Other keys belong to no company. */

@@ -33,8 +33,6 @@ public final class Tender extends RecordMachine<Tender.Request> {
 
     public record Notices(String company) implements Request, Query.Returning<SortedMap<Long, String>> {}
 
-    public record Seen(String company, long through) implements Request, Command.Returning<Boolean> {}
-
     public sealed interface Reply {}
 
     public record Accepted(Instant at) implements Reply {}
@@ -69,7 +67,6 @@ public final class Tender extends RecordMachine<Tender.Request> {
         on.command(Open.class, this::announce);
         on.command(Bid.class, this::bid);
         on.query(Notices.class, (query, context) -> notices.unsent(query.company()));
-        on.command(Seen.class, (seen, context) -> notices.sent(seen.company(), seen.through(), context));
     }
 
     private Reply announce(Open open, Command context) {

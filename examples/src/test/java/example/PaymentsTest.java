@@ -7,6 +7,9 @@ import example.Payments.Reply;
 import example.Payments.Request;
 import io.concordat.Concordat;
 import io.concordat.api.Node;
+import io.concordat.api.internal.OutboxName;
+import io.concordat.api.internal.OutboxRequest.Acknowledge;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.Right;
 import io.concordat.node.ClusterInit;
 import io.concordat.node.ClusterRestore;
@@ -49,7 +52,7 @@ class PaymentsTest {
             BlockingQueue<String> received = new LinkedBlockingQueue<>();
             CompletableFuture<Integer> hanging = new CompletableFuture<>();
             for (int member : cluster.members()) {
-                Payments.RELAY.trustingMembers().start(cluster.node(member), "payments", (number, transfer) -> {
+                Payments.RELAY.start(cluster.node(member), "payments", (origin, number, transfer) -> {
                     if (number == 2 && hanging.complete(member)) {
                         new CountDownLatch(1).await();
                     }
@@ -106,7 +109,10 @@ class PaymentsTest {
             var own = node.group("payments", Payments.CODEC).within(PATIENCE);
             assertThat(own.call(pay("a")).get()).isEqualTo(new Reply.Booked(1));
             assertThat(shop.call(pay("a")).get()).isInstanceOf(Reply.Declined.class);
-            assertThatThrownBy(shop.call(new Request.Sent(1))::join).hasMessageContaining("no right to write");
+            Bytes unsealed = new Acknowledge(new OutboxName("notices", null), Bytes.EMPTY, 1, Bytes.EMPTY).encode();
+            assertThat(client.group("payments").submit(unsealed).get())
+                    .asString()
+                    .contains("WRONG_IDENTITY", "only a voter");
             assertThatThrownBy(shop.call(new Request.Trail(0))::join).hasMessageContaining("no right to read");
             admin.backup(backup);
             assertThat(shop.call(pay("lost")).get()).isEqualTo(new Reply.Booked(2));
@@ -122,7 +128,8 @@ class PaymentsTest {
             assertThat(own.call(pay("a")).get()).isEqualTo(new Reply.Booked(1));
             own.call(pay("b")).get();
             BlockingQueue<String> received = new LinkedBlockingQueue<>();
-            Payments.RELAY.start(node, "payments", (number, transfer) -> received.add(number + " " + transfer.id()));
+            Payments.RELAY.start(
+                    node, "payments", (origin, number, transfer) -> received.add(number + " " + transfer.id()));
             assertThat(List.of(received.take(), received.take())).containsExactly("1 a", (floor + 1) + " b");
         }
     }

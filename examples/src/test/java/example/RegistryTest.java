@@ -9,14 +9,11 @@ import example.Registry.Declined;
 import example.Registry.Done;
 import example.Registry.Issue;
 import example.Registry.Notice;
-import example.Registry.Notices;
 import example.Registry.Offer;
 import example.Registry.Request;
 import example.Registry.Retire;
-import example.Registry.Seen;
 import example.Registry.Withdraw;
 import io.concordat.Concordat;
-import io.concordat.api.OutboxRelay;
 import io.concordat.node.TestCluster;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.simulation.Simulation;
@@ -53,11 +50,10 @@ class RegistryTest {
             var a = cluster.group(Registry.GROUP, Registry.CODEC, "member-a").within(PATIENCE);
             var b = cluster.group(Registry.GROUP, Registry.CODEC, "b.shop").within(PATIENCE);
             BlockingQueue<String> notices = new LinkedBlockingQueue<>();
-            OutboxRelay.startForParty(
+            BackOffice.RELAY.startForParty(
                     b,
-                    new Notices("b"),
-                    through -> new Seen("b", through),
-                    batch -> batch.forEach((number, notice) -> notices.add(number + " " + notice.what())));
+                    "b",
+                    (origin, batch) -> batch.forEach((number, notice) -> notices.add(number + " " + notice.what())));
             a.call(new Issue("1", "dam", 5)).get();
             b.call(new Issue("1", "dam", 5)).get();
             assertThat(b.call(new Certificates(0)).get())
@@ -95,8 +91,7 @@ class RegistryTest {
             Object first = firstReplies.putIfAbsent(List.of(company, command), reply);
             if (first != null) {
                 assertThat(reply).as("the reply to a repeat").isEqualTo(first);
-            } else if (command instanceof Seen seen) {
-                assertThat(reply).isEqualTo(seen.company().equals(company));
+
             } else if (reply instanceof Done done) {
                 assertThat(done.certificate().owner())
                         .as("the owner in the reply to %s", caller)
@@ -124,16 +119,15 @@ class RegistryTest {
                     String id = "id" + random.below(1_000_000);
                     long number = 1L + random.below(8);
                     String company = random.chance(0.5) ? "a" : "b";
-                    return switch (random.below(8)) {
+                    return switch (random.below(7)) {
                         // With so few ids, companies send equal commands, and repeat their own.
                         case 0, 1 -> new Issue("issue" + random.below(10), "dam", 5);
                         case 2, 3 -> new Offer(id, number, company, 1);
                         case 4, 5 -> new Accept(id, number);
-                        case 6 -> new Retire(id, number + 6);
-                        default -> new Seen(company, random.below(30));
+                        default -> new Retire(id, number + 6);
                     };
                 },
-                random -> random.chance(0.5) ? new Notices("a") : new Certificates(0),
+                random -> new Certificates(0),
                 Rules::new);
         Simulation simulation = Simulation.of(new PbftFactory())
                 .nodes(4)
@@ -155,11 +149,13 @@ class RegistryTest {
     @Test
     void theBackOfficeDropsRepeatsAndALineThatACrashHasCut(@TempDir Path home) throws Exception {
         Notice notice = new Notice("offered", 7, "a", "b");
-        String whole = "1 " + notice + "\n2 " + notice + "\n";
+        String whole = "1 " + notice + " x\n2 " + notice + " x\n";
         for (int kept : List.of(0, 1, whole.length() / 2, whole.length() - 1, whole.length())) {
             Path file = Files.writeString(home.resolve("notices.txt"), whole.substring(0, kept));
-            BackOffice.append(new TreeMap<>(Map.of(1L, notice, 2L, notice)), file);
-            assertThat(Files.readString(file)).isEqualTo(whole);
+            BackOffice.append("x", new TreeMap<>(Map.of(1L, notice, 2L, notice)), file);
+            BackOffice.append("y", new TreeMap<>(Map.of(1L, notice)), file);
+            BackOffice.append("x", new TreeMap<>(Map.of(2L, notice)), file);
+            assertThat(Files.readString(file)).isEqualTo(whole + "1 " + notice + " y\n");
         }
     }
 }

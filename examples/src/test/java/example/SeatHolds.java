@@ -27,7 +27,7 @@ class SeatHolds extends RecordMachine<SeatHolds.Request> {
     record Hold(String id, String seat) implements Request, Command.Returning<Long> {}
 
     /** Removes one page of messages, and replies with them. */
-    record Deliver() implements Request, Command.Returning<Map<Long, String>> {}
+    record Unsent() implements Request, Command.Returning<Map<Long, String>> {}
 
     @Since("2")
     record Release(String seat) implements Request, Command.Returning<Boolean> {}
@@ -71,13 +71,7 @@ class SeatHolds extends RecordMachine<SeatHolds.Request> {
                     timers.set(hold.seat(), until);
                     return outbox.add(hold.id(), context);
                 }));
-        on.command(Deliver.class, (deliver, context) -> {
-            var unsent = outbox.unsent();
-            if (!unsent.isEmpty()) {
-                outbox.sent(unsent.lastKey(), context);
-            }
-            return unsent;
-        });
+        on.command(Unsent.class, (unsent, context) -> outbox.unsent());
         on.command(Release.class, (release, context) -> {
             timers.cancel(release.seat());
             return held.remove(release.seat());

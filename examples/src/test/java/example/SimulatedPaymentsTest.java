@@ -25,14 +25,9 @@ class SimulatedPaymentsTest {
     private static final class Bookings implements Workload.Check<Request, Reply> {
         private final Map<String, Map.Entry<Request, Reply>> firstById = new HashMap<>();
         private final TreeMap<Long, Request.Transfer> booked = new TreeMap<>();
-        private long acknowledged;
 
         @Override
         public void reply(Request request, Reply reply) {
-            if (request instanceof Request.Sent sent) {
-                acknowledged = Math.max(acknowledged, Math.min(sent.through(), booked.size()));
-                return;
-            }
             Request.Transfer transfer = (Request.Transfer) request;
             Map.Entry<Request, Reply> first = firstById.putIfAbsent(transfer.id(), Map.entry(request, reply));
             if (first != null) {
@@ -53,7 +48,7 @@ class SimulatedPaymentsTest {
             }
             TreeMap<Long, Request.Transfer> page = new TreeMap<>(((Reply.Notices) answer).transfers());
             if (!page.isEmpty()) {
-                assertThat(page.firstKey()).isLessThanOrEqualTo(acknowledged + 1);
+                assertThat(page.firstKey()).isEqualTo(1);
                 assertThat(page).isEqualTo(booked.subMap(page.firstKey(), page.lastKey() + 1));
             }
         }
@@ -70,9 +65,7 @@ class SimulatedPaymentsTest {
         Workload workload = Workload.typed(
                 Payments::new,
                 Payments.CODEC,
-                random -> random.chance(0.05)
-                        ? new Request.Sent(random.below(150))
-                        : transfer(random.below(250), random.chance(0.8) ? 10 : 70),
+                random -> transfer(random.below(250), random.chance(0.8) ? 10 : 70),
                 random -> random.chance(0.5) ? new Request.Total() : new Request.Unsent(),
                 Bookings::new);
         Simulation simulation = protocol.equals("raft")

@@ -3,10 +3,10 @@ package example;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import example.SeatHolds.Deliver;
 import example.SeatHolds.Hold;
 import example.SeatHolds.Release;
 import example.SeatHolds.Request;
+import example.SeatHolds.Unsent;
 import example.SeatHolds.Until;
 import io.concordat.Concordat;
 import io.concordat.api.KeyedState;
@@ -112,7 +112,7 @@ class SimulatedUpgradeTest {
         if (random.chance(0.7)) {
             return new Hold("id" + id, "A" + id % 40);
         }
-        return random.chance(0.05) ? new Deliver() : new Release("A" + id % 40);
+        return random.chance(0.05) ? new Unsent() : new Release("A" + id % 40);
     }
 
     private Workload workload(Supplier<StateMachine> first) {

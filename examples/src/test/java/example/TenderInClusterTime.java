@@ -38,6 +38,5 @@ final class TenderInClusterTime extends RecordMachine<Tender.Request> {
             return context.clusterNanos() < deadline ? new Accepted(context.date()) : new Late();
         });
         on.query(Notices.class, (query, context) -> new TreeMap<>());
-        on.command(Tender.Seen.class, (seen, context) -> false);
     }
 }

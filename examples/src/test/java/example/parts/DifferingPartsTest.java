@@ -44,7 +44,7 @@ class DifferingPartsTest {
                         });
         try (TestCluster cluster = members.start()) {
             List<Node> nodes = cluster.members().stream().map(cluster::node).toList();
-            nodes.forEach(node -> Shipping.RELAY.trustingMembers().start(node, "shop", this::receive));
+            nodes.forEach(node -> Shipping.RELAY.start(node, "shop", this::receive));
             ship(cluster, "a");
             ship(cluster, "b");
 
@@ -70,16 +70,14 @@ class DifferingPartsTest {
     }
 
     @Test
-    void aSwitchToPbftIsRefusedUntilTheRelaysTrustTheMembers() throws Exception {
+    void aSwitchToPbftIsRefusedUntilTheOutboxTrustsTheMembers() throws Exception {
+        try (TestCluster cluster =
+                TestCluster.raft(4).host("shop", Shipping.Distrusting::new).start()) {
+            assertThatThrownBy(() -> cluster.set("protocol", "pbft")).hasMessageContaining("trustingMembers()");
+        }
         try (TestCluster cluster =
                 TestCluster.raft(4).host("shop", Shipping::new).start()) {
-            AutoCloseable undeclared = Shipping.RELAY.start(cluster.node(2), "shop", this::receive);
-            assertThatThrownBy(() -> cluster.set("protocol", "pbft")).hasMessageContaining("trustingMembers()");
-
-            undeclared.close();
-            cluster.members()
-                    .forEach(member ->
-                            Shipping.RELAY.trustingMembers().start(cluster.node(member), "shop", this::receive));
+            cluster.members().forEach(member -> Shipping.RELAY.start(cluster.node(member), "shop", this::receive));
             cluster.set("protocol", "pbft");
             ship(cluster, "a");
             assertThat(received).containsExactly("1 a");
@@ -96,7 +94,7 @@ class DifferingPartsTest {
                         .join();
     }
 
-    private void receive(long number, Parcel parcel) {
+    private void receive(String origin, long number, Parcel parcel) {
         received.add(number + " " + parcel.id());
     }
 

@@ -20,6 +20,8 @@ import org.jspecify.annotations.NullMarked;
 class Mail extends RecordMachine<Mail.Request> {
     static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
 
+    static final OutboxRelay<String> RELAY = OutboxRelay.of("out", Codec.UTF8);
+
     sealed interface Request {}
 
     record Tell(String party, int times) implements Request, Command.Returning<Void> {}
@@ -46,6 +48,6 @@ class Mail extends RecordMachine<Mail.Request> {
 
     static Subscription relay(
             TypedGroup<Request, Object> group, String party, OutboxRelay.BatchReceiver<String> receiver) {
-        return OutboxRelay.startForParty(group, new Unsent(party), through -> new Seen(party, through), receiver);
+        return RELAY.startForParty(group, party, receiver);
     }
 }

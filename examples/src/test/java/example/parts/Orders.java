@@ -27,7 +27,7 @@ class Orders extends TypedStateMachine<Orders.Request, Orders.Reply> {
     static final Codec.Pair<Request, Reply> CODEC = RecordCodec.pair(Request.class, Reply.class);
     static final Reply REUSED = new Reply(-1, Map.of());
     static final Reply DONE = new Reply(0, Map.of());
-    static final OutboxRelay<Request, Reply, String> RELAY = OutboxRelay.of(CODEC, "out", Codec.UTF8, Sent::new);
+    static final OutboxRelay<String> RELAY = OutboxRelay.of("out", Codec.UTF8);
 
     sealed interface Request {}
 
@@ -79,7 +79,7 @@ class Orders extends TypedStateMachine<Orders.Request, Orders.Reply> {
     @Override
     public void open(KeyedState state) {
         requests = new StateRequests<>(state, "ids", this, retention);
-        outbox = new StateOutbox<>(state, "out", Codec.UTF8);
+        outbox = new StateOutbox<>(state, "out", Codec.UTF8).trustingMembers();
         counts = new StateMap<>(state, "ids", RecordCodec.of(Long.class));
         timers = new StateTimers(state, "ids");
     }

@@ -1,5 +1,6 @@
 package example.parts;
 
+import static example.parts.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,13 +10,11 @@ import example.parts.Orders.Request;
 import example.parts.Orders.Sent;
 import example.parts.Orders.Several;
 import example.parts.Orders.Unsent;
-import io.concordat.api.Codec;
 import io.concordat.api.DurableStore;
 import io.concordat.api.Group;
 import io.concordat.api.KeyedState;
 import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
-import io.concordat.api.OutboxRelay;
 import io.concordat.api.Outcome;
 import io.concordat.api.TypedChanges;
 import io.concordat.api.TypedGroup;
@@ -27,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -101,7 +101,8 @@ class PartsInClusterTest {
             @Override
             public void changedWithoutCommand(long index) {}
         });
-        Orders.RELAY.start(cluster.node(1), name, (number, message) -> received.add(number));
+        
+        Orders.RELAY.start(cluster.node(1), name, (origin, number, message) -> received.add(number));
         Place order = new Place("a", 1);
         Several partlyNew = new Several(List.of("a", "b", "a"));
 
@@ -110,7 +111,7 @@ class PartsInClusterTest {
         assertThat(group.submit(order).get().count()).isEqualTo(1);
         assertThat(group.submit(new Place("a", 2)).get()).isEqualTo(Orders.REUSED);
         assertThat(received.take()).isEqualTo(1);
-        group.submitAll(List.of(new Sent(1), partlyNew, partlyNew, new Orders.Remind()));
+        group.submitAll(List.of(new Sent(0), partlyNew, partlyNew, new Orders.Remind()));
         cluster.advanceTime(Orders.RETENTION);
         assertThat(received.take()).as("the message of the timer").isEqualTo(2);
         assertThat(group.submit(order).get().count()).isEqualTo(3);
@@ -153,7 +154,7 @@ class PartsInClusterTest {
     @Test
     void aFailureOfTheReceiverFailsTheTaskAndKeepsOnlyTheUndeliveredMessages() throws Exception {
         withMessages("failing", 4);
-        LeaderTask task = Orders.RELAY.task(cluster.node(1), "failing", (number, message) -> {
+        LeaderTask task = Orders.RELAY.task(cluster.node(1), "failing", (origin, number, message) -> {
             if (number == 3) {
                 throw new IOException("down");
             }
@@ -161,43 +162,35 @@ class PartsInClusterTest {
         assertThatThrownBy(() -> task.run(1))
                 .hasMessageContaining("at message 3")
                 .hasRootCauseMessage("down");
-        assertThat(unsentAfterTheRelay("failing")).containsOnlyKeys(3L, 4L);
+        eventually("two are acknowledged", () -> unsent("failing").keySet().equals(Set.of(3L, 4L)));
     }
 
     @Test
     void aMessageStaysIfTheReceiverReturnsInterrupted() throws Exception {
         withMessages("interrupted", 2);
-        LeaderTask task = Orders.RELAY.task(cluster.node(1), "interrupted", (number, message) -> Thread.currentThread()
-                .interrupt());
+        LeaderTask task =
+                Orders.RELAY.task(cluster.node(1), "interrupted", (origin, number, message) -> Thread.currentThread()
+                        .interrupt());
         assertThatThrownBy(() -> task.run(1)).isInstanceOf(InterruptedException.class);
-        assertThat(unsentAfterTheRelay("interrupted")).containsOnlyKeys(1L, 2L);
+        assertThat(unsent("interrupted")).containsOnlyKeys(1L, 2L);
     }
 
-    /** The relay has run on this thread, so its acknowledgement is executed before this command. */
-    private static Map<Long, String> unsentAfterTheRelay(String name) throws Exception {
+    /** An idle member seals an acknowledgement on the relay's thread, so that is executed before this command. */
+    private static Map<Long, String> unsent(String name) {
         TypedGroup<Request, Reply> ofMember = cluster.node(1).group(name, Orders.CODEC);
-        ofMember.submit(new Sent(0)).get();
-        return ofMember.query(new Unsent()).get().messages();
-    }
-
-    @Test
-    void aMachineThatIgnoresTheAcknowledgementDoesNotFloodTheReceiver() {
-        withMessages("unwired", 1);
-        LeaderTask task = OutboxRelay.of(Orders.CODEC, "out", Codec.UTF8, through -> new Sent(0))
-                .task(cluster.node(1), "unwired", (number, message) -> received.add(number));
-        assertThatThrownBy(() -> task.run(1)).hasMessageContaining("call StateOutbox.sent");
-        assertThat(received).containsExactly(1L);
+        ofMember.submit(new Sent(0)).join();
+        return ofMember.query(new Unsent()).join().messages();
     }
 
     @Test
     void aGroupWithTheNameOfARemovedOneHasHigherNumbers() throws Exception {
         Node node = cluster.node(1);
         node.whileLeadingEach(
-                "tenant", name -> Orders.RELAY.task(node, name, (number, message) -> received.add(number)));
+                "tenant", name -> Orders.RELAY.task(node, name, (origin, number, message) -> received.add(number)));
         cluster.createGroups("tenant", List.of("acme"));
         withMessages("acme", 1);
         long first = received.take();
-        cluster.group("acme", Orders.CODEC).submit(new Sent(first)).get();
+        eventually("it is acknowledged", () -> unsent("acme").isEmpty());
         cluster.removeGroups(List.of("acme"));
         received.clear();
         cluster.createGroups("tenant", List.of("acme"));

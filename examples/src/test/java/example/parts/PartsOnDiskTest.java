@@ -7,7 +7,6 @@ import example.parts.Orders.Place;
 import example.parts.Orders.Remind;
 import example.parts.Orders.Reply;
 import example.parts.Orders.Request;
-import example.parts.Orders.Sent;
 import example.parts.Orders.Unsent;
 import io.concordat.Concordat;
 import io.concordat.api.Changes;
@@ -41,8 +40,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -183,8 +184,12 @@ class PartsOnDiskTest {
                 }
                 placeAll(orders);
                 cluster.advanceTime(Orders.RETENTION);
-                orders.submit(new Sent(placed.get())).get();
-                assertThat(orders.query(new Unsent()).get().messages()).isEqualTo(Map.of(placed.get() + 1, "reminder"));
+                SortedMap<Long, String> received = new ConcurrentSkipListMap<>();
+                cluster.members()
+                        .forEach(member -> Orders.RELAY.start(
+                                cluster.node(member), GROUP, 500, (origin, batch) -> received.putAll(batch)));
+                await(() -> orders.query(new Unsent()).join().messages().isEmpty());
+                assertThat(received).hasSize((int) placed.get() + 1).containsEntry(placed.get() + 1, "reminder");
             }
         }
     }

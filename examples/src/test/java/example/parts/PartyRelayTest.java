@@ -14,13 +14,18 @@ import example.parts.Mail.Unsent;
 import io.concordat.Concordat;
 import io.concordat.api.Command;
 import io.concordat.api.Group;
+import io.concordat.api.KeyRange;
+import io.concordat.api.KeyedState;
 import io.concordat.api.LeaderTask;
 import io.concordat.api.Node;
 import io.concordat.api.OutboxRelay;
-import io.concordat.api.Query;
 import io.concordat.api.Subscription;
 import io.concordat.api.TypedGroup;
 import io.concordat.api.internal.EngineCall;
+import io.concordat.api.internal.OutboxName;
+import io.concordat.api.internal.OutboxRequest;
+import io.concordat.api.internal.ScopedView.ScopedState;
+import io.concordat.bytes.Bytes;
 import io.concordat.change.Right;
 import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.node.ClusterInit;
@@ -37,7 +42,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -83,10 +87,20 @@ class PartyRelayTest {
             return super.execute(command, (Command) unableToShow);
         }
 
+        /** Only relays get the values of a scan. */
         @Override
-        protected Object answer(Request query, Query context) {
-            FORGED.incrementAndGet();
-            return new TreeMap<>(Map.of(9_999L, "forged"));
+        protected void open(KeyedState state, Handlers on) {
+            KeyedState forging = new ScopedState(state, Bytes.EMPTY) {
+                @Override
+                public void scan(KeyRange range, Visitor visitor) {
+                    super.scan(range, (key, value) -> {
+                        boolean message = value.toUtf8().startsWith("for ");
+                        FORGED.addAndGet(message ? 1 : 0);
+                        return visitor.visit(key, message ? Bytes.utf8("forged") : value);
+                    });
+                }
+            };
+            super.open(new ScopedState(forging, Bytes.EMPTY), on);
         }
     }
 
@@ -106,7 +120,7 @@ class PartyRelayTest {
         return cluster.group("mail", Mail.CODEC, caller).within(PATIENCE);
     }
 
-    private void receive(SortedMap<Long, String> batch) {
+    private void receive(String origin, SortedMap<Long, String> batch) {
         batch.forEach((number, message) -> received.add(number + " " + message));
     }
 
@@ -144,6 +158,7 @@ class PartyRelayTest {
                 eventually("a message arrives", () -> received.size() >= due);
                 assertThat(received.get(i)).isEqualTo(due + " for ");
             }
+            mail.call(new Seen("", 0)).get();
             eventually("the member has lied", () -> FORGED.get() > forged && shownByLiar.contains(2));
         }
         relay.ended().get();
@@ -161,12 +176,12 @@ class PartyRelayTest {
                 return outcome;
             });
             Mail.relay(new TypedGroup<>(counted, Mail.CODEC), "", this::receive);
-            eventually("it has checked its key, and queried", () -> calls.get() >= 2);
+            eventually("it has checked the revision and its key, and queried", () -> calls.get() >= 3);
             var mail = idle.group("mail", Mail.CODEC).within(PATIENCE);
             for (long began = System.nanoTime(); System.nanoTime() - began < 500_000_000; ) {
                 mail.call(new Seen("", 0)).get();
             }
-            assertThat(calls).hasValue(2);
+            assertThat(calls).hasValue(3);
 
             mail.call(new Tell("", 1)).get();
             eventually("the message arrives", () -> received.equals(List.of("1 for ")));
@@ -178,11 +193,11 @@ class PartyRelayTest {
         var mail = as("a.shop");
         mail.call(new Tell("a", 1_500)).get();
         AtomicInteger calls = new AtomicInteger();
-        Subscription relay = Mail.relay(mail, "a", batch -> {
+        Subscription relay = Mail.relay(mail, "a", (origin, batch) -> {
             switch (calls.incrementAndGet()) {
                 case 1 -> throw new IOException("the database is down");
                 case 3 -> throw new InterruptedException("not by the relay");
-                default -> receive(batch);
+                default -> receive(origin, batch);
             }
         });
         try (relay) {
@@ -199,31 +214,13 @@ class PartyRelayTest {
         as("a.shop").call(new Tell("b", 1)).get();
 
         assertThatThrownBy(Mail.relay(as("a.shop"), "b", this::receive).ended()::get)
-                .hasMessageContainingAll("Seen[party=b, through=0]", "use a key of that party");
+                .hasMessageContainingAll("party 'b'", "needs a key of that party");
 
         assertThat(received).isEmpty();
         Subscription relay = Mail.relay(as("b.shop"), "b", this::receive);
         try (relay) {
             eventually("the message arrives", () -> received.equals(List.of("1 for b")));
         }
-    }
-
-    @Test
-    void aRelayThatWouldReadOnePartyAndAcknowledgeAnotherDoesNotStart() throws Exception {
-        var mail = as("e.shop");
-        mail.call(new Tell("e", 1)).get();
-        mail.call(new Tell("f", 1)).get();
-
-        assertThatThrownBy(() -> OutboxRelay.startForParty(
-                        mail, new Unsent("f"), through -> new Seen("e", through), this::receive))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("Unsent[party=f]", "Seen[party=e", "pass the same value to both");
-
-        Subscription relay = Mail.relay(mail, "e", this::receive);
-        try (relay) {
-            awaitEmpty(mail, "e");
-        }
-        assertThat(received).containsExactly("1 for e");
     }
 
     @Test
@@ -234,7 +231,7 @@ class PartyRelayTest {
 
         restrict("c.shop", Right.read("mail", ""));
         as("a.shop").call(new Tell("c", 1)).get();
-        assertThatThrownBy(relay.ended()::get).hasMessageContaining("no right to write");
+        assertThatThrownBy(relay.ended()::get).hasMessageContaining("with a right to write");
 
         restrict("c.shop", Right.write("mail", "some/"));
         assertThatThrownBy(Mail.relay(as("c.shop"), "c", this::receive).ended()::get)
@@ -247,7 +244,7 @@ class PartyRelayTest {
         var mail = as("d.shop");
         mail.call(new Tell("d", 1)).get();
         CompletableFuture<Void> called = new CompletableFuture<>();
-        Subscription relay = Mail.relay(mail, "d", batch -> {
+        Subscription relay = Mail.relay(mail, "d", (origin, batch) -> {
             called.complete(null);
             assertThatThrownBy(new CountDownLatch(1)::await).isInstanceOf(InterruptedException.class);
         });
@@ -262,15 +259,31 @@ class PartyRelayTest {
     }
 
     @Test
-    void theLeadersRelayNeedsADeclaredTrustEvenInsideAnotherTask() {
-        Node node = cluster.node(2);
+    void theLeadersRelayNeedsTheMachinesTrustToReadAndToAcknowledge() throws Exception {
+        try (TestCluster alone =
+                TestCluster.pbft(1).host("shop", Shipping.Distrusting::new).start()) {
+            var shop = alone.node(1).group("shop", Shipping.CODEC).within(PATIENCE);
+            shop.call(new Shipping.Order("a")).get();
+            LeaderTask task =
+                    Shipping.RELAY.task(alone.node(1), "shop", (origin, number, parcel) -> received.add(origin));
 
-        assertThatThrownBy(() -> Shipping.RELAY.start(node, "mail", (number, parcel) -> {}))
-                .hasMessageContainingAll("trustingMembers()", "startForParty");
-        assertThatThrownBy(() -> Shipping.RELAY
-                        .task(node, "mail", (number, parcel) -> {})
-                        .run(1))
-                .hasMessageContainingAll("trustingMembers()", "startForParty");
+            assertThatThrownBy(() -> task.run(1)).hasMessageContainingAll("trustingMembers()", "PartyOutboxes");
+            Bytes wanted = new OutboxRequest.Seal(new OutboxName("out", null), Bytes.EMPTY, 1).encode();
+            Bytes sealed = alone.node(1)
+                    .group("shop")
+                    .within(PATIENCE)
+                    .queryStale(wanted, 0)
+                    .get()
+                    .orThrow();
+            assertThat(alone.node(1)
+                            .group("shop")
+                            .within(PATIENCE)
+                            .submit(sealed)
+                            .get())
+                    .asString()
+                    .contains("trustingMembers()");
+            assertThat(received).isEmpty();
+        }
     }
 
     @Test
@@ -284,7 +297,7 @@ class PartyRelayTest {
                     .within(PATIENCE)
                     .call(new Shipping.Order("a"))
                     .get();
-            LeaderTask task = Shipping.RELAY.trustingMembers().task(alone.node(1), "shop", (number, parcel) -> {
+            LeaderTask task = Shipping.RELAY.task(alone.node(1), "shop", (origin, number, parcel) -> {
                 assertThat(new CountDownLatch(1).await(600, TimeUnit.MILLISECONDS))
                         .isFalse();
                 throw new InterruptedException();
@@ -315,7 +328,7 @@ class PartyRelayTest {
                 ConcordatAdmin admin = ConcordatAdmin.connect(old.resolve("admin.toml"))) {
             key = admin.addClient("a.shop", List.of(Right.write("mail", "")));
             var mail = node.group("mail", Mail.CODEC).within(PATIENCE);
-            ofMember = Mail.relay(mail, "", batch -> {});
+            ofMember = Mail.relay(mail, "", (origin, batch) -> {});
             mail.submitAll(List.of(new Tell("", 5), new Tell("a", 2), new Tell("", 5)));
             Shipping.awaitGauges(node, "mail", 6, 2);
             admin.backup(home.resolve("backup"));

@@ -25,6 +25,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.node.RocksDbStores;
 import io.concordat.node.TestCluster;
 import io.concordat.node.internal.process.PortAllocator;
+import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,8 +62,7 @@ class RelayTest {
         stores = new RocksDbStores(home);
         TestCluster.Builder builder =
                 TestCluster.raft(1).set("client.timeout", "60s").host("disk", stores.onDisk("disk", Shipping::new));
-        Stream.of("heap", "ahead", "querying", "unreadable", "mistakes")
-                .forEach(name -> builder.host(name, Shipping::new));
+        Stream.of("heap", "ahead", "querying", "mistakes").forEach(name -> builder.host(name, Shipping::new));
         builder.host("twice", MakesItAgain::new)
                 .host("twice-on-disk", stores.onDisk("twice-on-disk", MakesItAgain::new));
         cluster = builder.start();
@@ -86,18 +86,19 @@ class RelayTest {
     @ParameterizedTest
     @ValueSource(strings = {"heap", "disk"})
     void theGaugesShowABacklogUntilItHasArrivedInBatches(String name) throws Exception {
-        withMessages(name, 2_500).call(new Sent(2)).get();
-        Shipping.awaitGauges(node, name, 3, 2_498);
+        withMessages(name, 2_500);
+
+        Shipping.awaitGauges(node, name, 1, 2_500);
         List<Integer> sizes = new CopyOnWriteArrayList<>();
 
-        Shipping.RELAY.start(node, name, 300, batch -> {
+        Shipping.RELAY.start(node, name, 300, (origin, batch) -> {
             sizes.add(batch.size());
             received.addAll(batch.keySet());
             batch.clear();
         });
 
         Shipping.awaitGauges(node, name, 0, 0);
-        assertThat(received).isEqualTo(LongStream.rangeClosed(3, 2_500).boxed().toList());
+        assertThat(received).isEqualTo(LongStream.rangeClosed(1, 2_500).boxed().toList());
         assertThat(sizes).startsWith(300).allMatch(size -> size >= 1 && size <= 300);
     }
 
@@ -105,7 +106,7 @@ class RelayTest {
     void aFailedBatchStaysAndOnlyADeliveryResetsThePauses() {
         String name = "ahead";
         withMessages(name, 5);
-        LeaderTask task = Shipping.RELAY.task(node, name, 2, batch -> {
+        LeaderTask task = Shipping.RELAY.task(node, name, 2, (origin, batch) -> {
             if (batch.containsKey(4L)) {
                 throw new IOException("down");
             }
@@ -119,8 +120,7 @@ class RelayTest {
     }
 
     @Test
-    void anUnreadableMessageHoldsUpNoEarlierOneAndCanBeDiscardedAsAdvised() throws Exception {
-        var group = withMessages("unreadable", 5);
+    void anUnreadableMessageHoldsUpNoEarlierOneAndCanBeDiscardedAsAdvised(@TempDir Path home) throws Exception {
         Codec<Parcel> stricter = new Codec<>() {
             @Override
             public Bytes encode(Parcel parcel) {
@@ -136,21 +136,33 @@ class RelayTest {
                 return parcel;
             }
         };
-        LeaderTask task = OutboxRelay.of(Shipping.CODEC, "out", stricter, Sent::new)
-                .task(node, "unreadable", 100, batch -> received.addAll(batch.keySet()));
+        try (Node alone = Concordat.node(home)
+                        .raft("one=127.0.0.1:" + PortAllocator.freeRun(2))
+                        .openPorts()
+                        .host("shop", Shipping::new)
+                        .start();
+                ConcordatAdmin admin = ConcordatAdmin.connect(home.resolve("admin.toml"))) {
+            alone.group("shop", Shipping.CODEC)
+                    .within(Duration.ofMinutes(1))
+                    .submitAll(
+                            Stream.of("1", "2", "3", "4", "5").map(Order::new).toList());
+            LeaderTask task = OutboxRelay.of("out", stricter)
+                    .task(alone, "shop", 100, (origin, batch) -> received.addAll(batch.keySet()));
 
-        assertThatThrownBy(() -> task.run(1)).hasMessageContainingAll("read message 3", "submit Sent[through=3]");
-        group.call(new Sent(3)).get();
-        node.whileLeading("unreadable", task);
+            assertThatThrownBy(() -> task.run(1))
+                    .hasMessageContainingAll("read message 3", "outbox discard", "--through 3");
+            admin.discardMessages("shop", "out", 3);
+            alone.whileLeading("shop", task);
 
-        eventually("the last message arrives", () -> received.contains(5L));
+            eventually("the last message arrives", () -> received.contains(5L));
+        }
         assertThat(received).containsExactly(1L, 2L, 4L, 5L);
     }
 
     @Test
     void anAcknowledgementKeepsItsPlaceBehindABacklogThatOutlastsTheTimeout(@TempDir Path home) throws Exception {
         CompletableFuture<Boolean> backlogEnds = new CompletableFuture<>();
-        List<Long> acknowledged = new CopyOnWriteArrayList<>();
+
         try (Node alone = Concordat.node(home)
                 .raft("one=127.0.0.1:" + PortAllocator.freeRun(2))
                 .set("client.timeout", "100ms")
@@ -164,19 +176,17 @@ class RelayTest {
             var hasty = alone.group("shop", Shipping.CODEC);
             var patient = hasty.within(Duration.ofMinutes(2));
             patient.call(new Order("a")).get();
-            var relay = OutboxRelay.of(Shipping.CODEC, "out", Shipping.PARCELS, through -> {
-                var unused = patient.call(new Order("slow"));
-                acknowledged.add(through);
-                return new Sent(through);
+            LeaderTask task = Shipping.RELAY.task(alone, "shop", (origin, number, parcel) -> {
+                var unused = patient.call(new Order(number == 1 ? "slow" : "a"));
+                received.add(number);
             });
-            LeaderTask task = relay.task(alone, "shop", (number, parcel) -> received.add(number));
             AtomicInteger runs = new AtomicInteger();
             alone.whileLeading("shop", fence -> {
                 runs.incrementAndGet();
                 task.run(fence);
             });
             try {
-                eventually("the relay acknowledges", () -> !acknowledged.isEmpty());
+                eventually("the relay delivers", () -> !received.isEmpty());
                 for (int i = 0; i < 3; i++) {
                     assertThatThrownBy(hasty.call(new Sent(0))::join).hasCauseInstanceOf(OutcomeException.class);
                 }
@@ -185,8 +195,9 @@ class RelayTest {
             }
             patient.call(new Order("b")).get();
 
-            eventually("the next message is acknowledged", () -> acknowledged.contains(2L));
-            assertThat(acknowledged).containsExactly(1L, 2L);
+            eventually("the next message arrives", () -> received.contains(2L));
+            Shipping.awaitGauges(alone, "shop", 0, 0);
+            assertThat(received).containsExactly(1L, 2L);
             assertThat(runs).hasValue(1);
         }
     }
@@ -205,17 +216,17 @@ class RelayTest {
     @Test
     void mistakesInTheWiringAreNamed() {
         withMessages("mistakes", 1);
-        OutboxRelay.Receiver<Parcel> receiver = (number, parcel) -> received.add(number);
-        var misnamed = OutboxRelay.of(Shipping.CODEC, "other", Shipping.PARCELS, Sent::new);
-        var unwired = OutboxRelay.of(Shipping.CODEC, "out", Shipping.PARCELS, through -> new Sent(0));
+        OutboxRelay.Receiver<Parcel> receiver = (origin, number, parcel) -> received.add(number);
+        var misnamed = OutboxRelay.of("other", Shipping.PARCELS);
 
         assertThatThrownBy(() -> misnamed.task(node, "mistakes", receiver).run(1))
                 .hasMessageContainingAll("'other'", "[out]");
-        assertThatThrownBy(() -> unwired.task(node, "mistakes", receiver).run(1))
-                .hasMessageContaining("call StateOutbox.sent");
-        assertThatThrownBy(() -> Shipping.RELAY.start(node, "mistakes", 0, batch -> {}))
+        assertThatThrownBy(() -> Shipping.RELAY.start(node, "mistakes", 0, (origin, batch) -> {}))
                 .hasMessageContaining("at least 1");
-        assertThat(received).containsExactly(1L);
+        assertThatThrownBy(node.group("mistakes", Shipping.CODEC).call(new Sent(1))::join)
+                .hasMessageContaining("FAILED");
+        Shipping.awaitGauges(node, "mistakes", 1, 1);
+        assertThat(received).isEmpty();
     }
 
     @Test
@@ -241,7 +252,7 @@ class RelayTest {
     private static void shipAlone(Path home, String member, String id, Map<String, Long> known) throws Exception {
         try (Node alone =
                 Concordat.node(home).raft(member).host("shop", Shipping::new).start()) {
-            Shipping.RELAY.start(alone, "shop", (number, parcel) -> known.putIfAbsent(parcel.id(), number));
+            Shipping.RELAY.start(alone, "shop", (origin, number, parcel) -> known.putIfAbsent(parcel.id(), number));
             alone.group("shop", Shipping.CODEC)
                     .within(Duration.ofMinutes(1))
                     .call(new Order(id))
@@ -264,7 +275,7 @@ class RelayTest {
     void anOutboxThatIsMadeAgainKeepsItsRelayAndItsGauges(String group) throws Exception {
         withMessages(group, 3);
         Shipping.awaitGauges(node, group, 1, 3);
-        AutoCloseable relay = Shipping.RELAY.start(node, group, (number, parcel) -> received.add(number));
+        AutoCloseable relay = Shipping.RELAY.start(node, group, (origin, number, parcel) -> received.add(number));
         try (relay) {
             Shipping.awaitGauges(node, group, 0, 0);
         }

@@ -21,12 +21,13 @@ import org.jspecify.annotations.NullMarked;
 class Shipping extends RecordMachine<Shipping.Request> {
     static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
     static final Codec<Parcel> PARCELS = RecordCodec.of(Parcel.class);
-    static final OutboxRelay<Request, Object, Parcel> RELAY = OutboxRelay.of(CODEC, "out", PARCELS, Sent::new);
+    static final OutboxRelay<Parcel> RELAY = OutboxRelay.of("out", PARCELS);
 
     sealed interface Request {}
 
     record Order(String id) implements Request, Command.Returning<Accepted> {}
 
+    /** The acknowledgement of engine revision 10. */
     record Sent(long through) implements Request, Command.Returning<Void> {}
 
     record Unsent() implements Request, Query.Returning<Waiting> {}
@@ -44,7 +45,7 @@ class Shipping extends RecordMachine<Shipping.Request> {
     @Override
     protected void open(KeyedState state, Handlers on) {
         var orders = new StateRequests<>(state, "ids", this, Duration.ofHours(24)).forCommand(Order.class);
-        var outbox = new StateOutbox<>(state, "out", PARCELS);
+        var outbox = declare(new StateOutbox<>(state, "out", PARCELS));
         on.command(
                 Order.class,
                 (order, context) -> orders.once(order.id(), context, new Accepted(0), () -> {
@@ -74,5 +75,16 @@ class Shipping extends RecordMachine<Shipping.Request> {
 
     Accepted accept(long number) {
         return new Accepted(number);
+    }
+
+    StateOutbox<Parcel> declare(StateOutbox<Parcel> outbox) {
+        return outbox.trustingMembers();
+    }
+
+    static final class Distrusting extends Shipping {
+        @Override
+        StateOutbox<Parcel> declare(StateOutbox<Parcel> outbox) {
+            return outbox;
+        }
     }
 }

@@ -36,8 +36,8 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
     public static final String WORLD = "world";
 
     /** Every member starts it. It delivers each booked transfer, with the number of its booking. */
-    public static final OutboxRelay<Request, Reply, Request.Transfer> RELAY =
-            OutboxRelay.of(CODEC, "notices", RecordCodec.of(Request.Transfer.class), Request.Sent::new);
+    public static final OutboxRelay<Request.Transfer> RELAY =
+            OutboxRelay.of("notices", RecordCodec.of(Request.Transfer.class));
 
     /** What can be asked. */
     public sealed interface Request {
@@ -92,7 +92,8 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
                 state, "trail", KeyCodec.LONG, RecordCodec.of(Booking.class).asOf(version()));
         requests = new StateRequests<>(state, "ids", this, Duration.ofHours(24));
         outbox = new StateOutbox<>(
-                state, "notices", RecordCodec.of(Request.Transfer.class).asOf(version()));
+                        state, "notices", RecordCodec.of(Request.Transfer.class).asOf(version()))
+                .trustingMembers();
     }
 
     @Override
@@ -171,7 +172,7 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
         final BlockingQueue<String> notices = new LinkedBlockingQueue<>();
         private long highest;
 
-        synchronized void receive(long number, Request.Transfer transfer) {
+        synchronized void receive(String origin, long number, Request.Transfer transfer) {
             if (number > highest) {
                 highest = number;
                 notices.add("notice " + number + ": " + transfer.purpose());
@@ -188,7 +189,7 @@ public final class Payments extends TypedStateMachine<Payments.Request, Payments
         try (TestCluster cluster = members.host("payments", Payments::new).start()) {
             Inbox inbox = new Inbox();
             for (int member : cluster.members()) {
-                RELAY.trustingMembers().start(cluster.node(member), "payments", inbox::receive);
+                RELAY.start(cluster.node(member), "payments", inbox::receive);
             }
             // One patient call, and no loop: it retries by itself while the group has no leader.
             TypedGroup<Request, Reply> payments =

@@ -14,6 +14,7 @@ import io.concordat.cli.change.ConfigCommand;
 import io.concordat.cli.change.GroupCommands;
 import io.concordat.cli.change.JoinCommand;
 import io.concordat.cli.change.MemberCommands;
+import io.concordat.cli.change.OutboxCommands;
 import io.concordat.cli.change.UpgradeCommand;
 import io.concordat.cli.check.JepsenCommand;
 import io.concordat.cli.cluster.AdminCommands.LeaderCommand;
@@ -273,6 +274,7 @@ public final class Main implements Runnable {
         all.put("recover", RecoverCommand.class);
         all.put("discard", DiscardCommands.class);
         all.put("session", SessionCommand.class);
+        all.put("outbox", OutboxCommands.class);
         all.put("call", CallCommand.class);
         all.put("counter", CounterCommands.class);
         all.put("limit", LimitCommands.class);

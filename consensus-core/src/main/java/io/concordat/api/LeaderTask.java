@@ -30,11 +30,6 @@ public interface LeaderTask {
         return false;
     }
 
-    /** Whether one Byzantine member could make the task's effects wrong. A node refuses such a task under PBFT. */
-    default boolean needsHonestMembers() {
-        return false;
-    }
-
     /** Declares that {@code task} {@linkplain #canResume can resume}. */
     static LeaderTask resumable(LeaderTask task) {
         Objects.requireNonNull(task, "task");
@@ -47,11 +42,6 @@ public interface LeaderTask {
             @Override
             public boolean canResume() {
                 return true;
-            }
-
-            @Override
-            public boolean needsHonestMembers() {
-                return task.needsHonestMembers();
             }
         };
     }

@@ -1,18 +1,13 @@
 package io.concordat.api;
 
+import static io.concordat.api.internal.MessageQueue.PAGE_BYTES;
+import static io.concordat.api.internal.MessageQueue.PAGE_MESSAGES;
+
 import io.concordat.bytes.Bytes;
 import java.util.Objects;
 
-/** The sizes of messages and pages in both kinds of outbox. They decide results, so no release may change them. */
+/** Applies the sizes of messages and pages to both kinds of outbox. */
 final class OutboxLimits {
-    static final int PAGE_MESSAGES = 1_024;
-
-    /**
-     * A page must fit into a reply even with the smallest frames that a cluster can have. This is also the limit of one
-     * message, because a message that fits no reply would hold up all later ones.
-     */
-    private static final int PAGE_BYTES = 128 << 10;
-
     private OutboxLimits() {}
 
     static <M> Bytes encode(CheckedCodec<M> codec, M message) {

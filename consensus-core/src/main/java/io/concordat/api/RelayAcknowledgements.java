@@ -1,11 +1,11 @@
 package io.concordat.api;
 
+import io.concordat.bytes.Bytes;
 import io.concordat.error.ErrorCode;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.function.LongFunction;
 
 /** Decides when a relay acknowledges, and how far it runs ahead. Confined to the relay's thread. */
 final class RelayAcknowledgements implements AutoCloseable {
@@ -19,15 +19,23 @@ final class RelayAcknowledgements implements AutoCloseable {
     /** Bounds what the next leader repeats. */
     private static final int MOST_OPEN = 64;
 
-    private final LongFunction<Future<?>> submit;
-    private final TreeMap<Long, Future<?>> open = new TreeMap<>();
+    private final Submit submit;
+    private final TreeMap<Long, Open> open = new TreeMap<>();
+    private Bytes history = Bytes.EMPTY;
     private long delivered;
     private long executed;
     private int owedMessages;
     private int owedBytes;
     private long dueAt = System.nanoTime();
 
-    RelayAcknowledgements(LongFunction<Future<?>> submit) {
+    interface Submit {
+        /** {@code history} has numbered the message {@code through}. */
+        Future<?> apply(Bytes history, long through);
+    }
+
+    private record Open(Bytes history, Future<?> result) {}
+
+    RelayAcknowledgements(Submit submit) {
         this.submit = submit;
     }
 
@@ -41,7 +49,8 @@ final class RelayAcknowledgements implements AutoCloseable {
         return executed;
     }
 
-    void add(long number, int bytes) {
+    void add(Bytes ofMessage, long number, int bytes) {
+        history = ofMessage;
         delivered = number;
         owedMessages++;
         owedBytes += bytes;
@@ -74,7 +83,7 @@ final class RelayAcknowledgements implements AutoCloseable {
     private void awaitAllBut(int most) throws InterruptedException, ExecutionException {
         collect();
         while (open.size() > most) {
-            if (!await(open.firstEntry().getValue())) {
+            if (!await(open.firstEntry().getValue().result())) {
                 Thread.sleep(BUSY_MILLIS);
             }
             collect();
@@ -82,17 +91,17 @@ final class RelayAcknowledgements implements AutoCloseable {
     }
 
     private void collect() throws InterruptedException, ExecutionException {
-        if (open.isEmpty() || !open.firstEntry().getValue().isDone()) {
+        if (open.isEmpty() || !open.firstEntry().getValue().result().isDone()) {
             return;
         }
-        for (Map.Entry<Long, Future<?>> each : open.entrySet()) {
-            if (!each.getValue().isDone()) {
+        for (Map.Entry<Long, Open> each : open.entrySet()) {
+            if (!each.getValue().result().isDone()) {
                 continue;
             }
-            if (await(each.getValue())) {
+            if (await(each.getValue().result())) {
                 executed = each.getKey();
             } else {
-                each.setValue(submit.apply(each.getKey()));
+                each.setValue(submit(each.getValue().history(), each.getKey()));
             }
         }
         open.headMap(executed, true).clear();
@@ -118,8 +127,12 @@ final class RelayAcknowledgements implements AutoCloseable {
             owedMessages = 0;
             owedBytes = 0;
             dueAt = System.nanoTime() + INTERVAL_NANOS;
-            open.put(delivered, submit.apply(delivered));
+            open.put(delivered, submit(history, delivered));
         }
+    }
+
+    private Open submit(Bytes ofMessage, long through) {
+        return new Open(ofMessage, submit.apply(ofMessage, through));
     }
 
     /**

@@ -5,33 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordat.bytes.Bytes;
 import java.time.Duration;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class PartyRelayEndTest {
-    private static final Codec<Object> EMPTY = new Codec<>() {
-        @Override
-        public Bytes encode(Object value) {
-            return Bytes.EMPTY;
-        }
-
-        @Override
-        public Object decode(Bytes bytes) {
-            return false;
-        }
-    };
-
-    private record Unsent() implements Query.Returning<SortedMap<Long, String>> {}
-
-    private record Seen(long through) implements Command.Returning<Boolean> {}
-
     @Test
     void aRelayThatFailsReportsItAlthoughItsChangesThenEndNormally() {
         PromptGroup group = new PromptGroup(new CompletableFuture<>(), new CompletableFuture<>());
-        TypedGroup<Object, Object> typed = new TypedGroup<>(group, new Codec.Pair<>(EMPTY, EMPTY));
 
-        try (Subscription relay = new PartyRelay<String>(typed, new Unsent(), Seen::new, batch -> {}).start()) {
+        try (Subscription relay = OutboxRelay.of("out", Codec.UTF8).startForParty(group, "a", (origin, batch) -> {})) {
             group.outcome().complete(new Outcome.Refused("WRONG_IDENTITY", "no right"));
 
             assertThatThrownBy(() -> relay.ended().get(60, SECONDS)).hasMessageContaining("no right");

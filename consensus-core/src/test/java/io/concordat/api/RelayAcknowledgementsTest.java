@@ -3,6 +3,7 @@ package io.concordat.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,17 +16,17 @@ class RelayAcknowledgementsTest {
 
     @Test
     void theRelayRunsAheadByABoundedNumberOfSmallAcknowledgements() throws Exception {
-        var acknowledgements = new RelayAcknowledgements(through -> {
+        var acknowledgements = new RelayAcknowledgements((history, through) -> {
             submitted.add(through);
             return new CompletableFuture<>();
         });
         for (int number = 1; number <= 65_536; number++) {
-            acknowledgements.add(number, 1);
+            acknowledgements.add(Bytes.EMPTY, number, 1);
         }
         acknowledgements.advance();
         assertThat(submitted).hasSize(64).startsWith(1_024L, 2_048L);
 
-        acknowledgements.add(65_537, 128 << 10);
+        acknowledgements.add(Bytes.EMPTY, 65_537, 128 << 10);
 
         Thread.currentThread().interrupt();
         assertThatThrownBy(acknowledgements::advance, "it waits").isInstanceOf(InterruptedException.class);
@@ -45,13 +46,13 @@ class RelayAcknowledgementsTest {
     }
 
     private RelayAcknowledgements refusingTwice(String code) {
-        var acknowledgements = new RelayAcknowledgements(through -> {
+        var acknowledgements = new RelayAcknowledgements((history, through) -> {
             submitted.add(through);
             return submitted.size() > 2
                     ? CompletableFuture.completedFuture(through)
                     : CompletableFuture.failedFuture(new OutcomeException(new Outcome.Refused(code, "intended")));
         });
-        acknowledgements.add(7, 1);
+        acknowledgements.add(Bytes.EMPTY, 7, 1);
         return acknowledgements;
     }
 }

@@ -17,9 +17,8 @@ import java.util.Map;
 /** Accepts each parcel once, and announces it in an outbox. The stored samples were written with this machine. */
 final class Parcels extends TypedStateMachine<Parcels.Request, Parcels.Reply> {
     static final Codec.Pair<Request, Reply> CODEC = RecordCodec.pair(Request.class, Reply.class);
-    static final OutboxRelay<Request, Reply, Ship> RELAY = OutboxRelay.of(
-                    CODEC, "shipping", RecordCodec.of(Ship.class), Sent::new)
-            .trustingMembers();
+    static final OutboxRelay<Ship> RELAY =
+            OutboxRelay.of("shipping", RecordCodec.of(Ship.class)).untilRevision11(CODEC, Sent::new);
 
     public sealed interface Request {}
 
@@ -61,7 +60,7 @@ final class Parcels extends TypedStateMachine<Parcels.Request, Parcels.Reply> {
     public void open(KeyedState heap) {
         KeyedState state = store == null ? heap : store.state();
         requests = new StateRequests<>(state, "ids", this, Duration.ofHours(24));
-        outbox = new StateOutbox<>(state, "shipping", RecordCodec.of(Ship.class));
+        outbox = new StateOutbox<>(state, "shipping", RecordCodec.of(Ship.class)).trustingMembers();
     }
 
     @Override

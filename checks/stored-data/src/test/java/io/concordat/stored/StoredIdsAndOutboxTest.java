@@ -232,7 +232,8 @@ class StoredIdsAndOutboxTest {
         LongStream.rangeClosed(lastSent + 1, Sample.VALUES).forEach(old -> expected.put(old, Parcels.sample(old)));
 
         Map<Long, Ship> received = new ConcurrentHashMap<>();
-        sample.nodes().forEach(node -> Parcels.RELAY.start(node, group, received::put));
+        sample.nodes()
+                .forEach(node -> Parcels.RELAY.start(node, group, (origin, each, ship) -> received.put(each, ship)));
 
         eventually("an empty outbox", () -> parcels.query(new Unsent()).join().equals(new Messages(Map.of())));
         assertThat(received).isEqualTo(expected);

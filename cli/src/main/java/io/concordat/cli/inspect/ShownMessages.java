@@ -2,6 +2,7 @@ package io.concordat.cli.inspect;
 
 import io.concordat.api.Outcome;
 import io.concordat.api.OutcomeException;
+import io.concordat.api.internal.OutboxRequest;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.internal.Protobuf;
@@ -47,6 +48,14 @@ public record ShownMessages(List<String> services) {
     }
 
     public Object command(Bytes command) {
+        try {
+            if (OutboxRequest.isMarked(command)
+                    && OutboxRequest.decode(command) instanceof OutboxRequest.Acknowledge by) {
+                return Map.of("relay", by.name() + ", through " + by.through());
+            }
+        } catch (MalformedException e) {
+            return ShownBytes.hex(command);
+        }
         String service = serviceOf(command);
         if (service == null || command.length() > ShownBytes.MAX_BYTES) {
             return ShownBytes.value(command);

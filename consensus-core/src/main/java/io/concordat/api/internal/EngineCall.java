@@ -1,6 +1,7 @@
 package io.concordat.api.internal;
 
 import io.concordat.api.KeyedState;
+import io.concordat.bytes.Bytes;
 import java.util.Objects;
 
 /**
@@ -56,6 +57,14 @@ public interface EngineCall {
 
     /** A lost cluster, or a removed group of this name, may have used the numbers up to this one. */
     long floor();
+
+    /**
+     * Identifies the history that numbers messages now. Two histories that have begun from one state differ in it.
+     * Empty before revision 11.
+     */
+    default Bytes history() {
+        return Bytes.EMPTY;
+    }
 
     /** How many bytes the command has added so far, if a limit of the state forbids that; otherwise 0. */
     long excessGrowth();

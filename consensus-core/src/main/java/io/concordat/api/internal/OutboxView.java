@@ -2,41 +2,60 @@ package io.concordat.api.internal;
 
 import io.concordat.api.KeyCodec;
 import io.concordat.api.KeyRange;
-import io.concordat.api.View;
+import io.concordat.api.KeyedState;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import java.util.Map;
 
-/** Reads one outbox without decoding its messages. Confined to the thread that calls the machine. */
-public final class OutboxView {
-    private final View messages;
-    private final View lastNumber;
+/**
+ * The queue of a {@code StateOutbox}. Its counters hold the last number, one u64, under the empty key, and its {@link
+ * MessageHistories} after the byte 'h'.
+ */
+public final class OutboxView extends MessageQueue {
+    private final KeyedState messages;
+    private final KeyedState counters;
 
-    public OutboxView(View messages, View lastNumber) {
+    public OutboxView(KeyedState messages, KeyedState counters) {
+        super(counters.scoped(Bytes.utf8("h")));
         this.messages = messages;
-        this.lastNumber = lastNumber;
+        this.counters = counters;
     }
 
-    /** The number of the newest message, even if it was removed; 0 before the first one. */
+    @Override
     public long lastNumber() {
-        Bytes last = lastNumber.get(Bytes.EMPTY);
+        Bytes last = counters.get(Bytes.EMPTY);
         return last == null ? 0 : last.u64(0);
     }
 
-    /** Leaves out the messages whose numbers are above {@code confirmed}. */
-    public OutboxPage page(OutboxRead read, long confirmed) {
-        ByteWriter page = new ByteWriter(256);
-        if (confirmed > read.after()) {
-            long[] previous = {read.after()};
-            messages.scan(KeyRange.all().after(key(read.after())).through(key(confirmed)), (key, message) -> {
-                long number = number(key);
-                requireNext(previous[0], number);
-                previous[0] = number;
-                return page.u64(number).sized(message).size() < read.bytes();
-            });
-        }
-        return new OutboxPage(holds(read.acknowledged()), lastNumber() > confirmed, page.toBytes());
+    @Override
+    boolean isEmpty() {
+        return !holds(lastNumber());
+    }
+
+    @Override
+    void scanAfter(long after, Visitor visitor) {
+        long[] previous = {after};
+        messages.scan(KeyRange.all().after(key(after)), (key, message) -> {
+            long number = number(key);
+            requireNext(previous[0], number);
+            previous[0] = number;
+            return visitor.visit(number, message);
+        });
+    }
+
+    @Override
+    void append(long number, Bytes message) {
+        counters.put(Bytes.EMPTY, new ByteWriter(Long.BYTES).u64(number).toBytes());
+        messages.put(key(number), message);
+    }
+
+    @Override
+    int removeOldest(long through, int most) {
+        int[] count = {0};
+        messages.scan(
+                KeyRange.all().through(key(through)),
+                (number, message) -> messages.remove(number) && ++count[0] < most);
+        return count[0];
     }
 
     /**
@@ -49,14 +68,6 @@ public final class OutboxView {
                     + ", which is not the next one. The messages wait, and none is lost. Restart this member, and"
                     + " report this defect of its state or store");
         }
-    }
-
-    /** The number of the next waiting message; 0 for none. */
-    long firstAfter(long number) {
-        // Messages leave in order. Without this check, a store would scan over the removed ones of an empty outbox.
-        Map.Entry<Bytes, Bytes> first =
-                holds(lastNumber()) ? messages.first(KeyRange.all().after(key(number))) : null;
-        return first == null ? 0 : number(first.getKey());
     }
 
     /** A store would read every entry to count. Numbers are consecutive between restores, so this adds up the runs. */

@@ -13,6 +13,7 @@ import java.util.Map;
  * messages  party, u64 number, u64 serial  the message
  * counters  party                          u64 last number, u64 waiting messages, u64 last removed number
  *           empty key                      u64 last serial, u64 waiting messages of all parties, u64 0
+ *           byte 255, party, …             the party's {@link MessageHistories}
  * heads     u64 serial                     empty; one entry for the oldest waiting message of each party
  * </pre>
  *
@@ -24,6 +25,7 @@ import java.util.Map;
  */
 public final class PartyQueues {
     private static final Bytes ALL_PARTIES = Bytes.EMPTY;
+    private static final Bytes HISTORIES = Bytes.wrap(new byte[] {(byte) 255});
 
     private final KeyedState messages;
     private final KeyedState counters;
@@ -45,12 +47,42 @@ public final class PartyQueues {
         this.heads = heads;
     }
 
-    /** Returns the message's number, which is above {@code floor}. */
-    public long add(String party, Bytes message, long floor) {
+    public MessageQueue of(String party) {
+        return new MessageQueue(counters.scoped(Bytes.concat(HISTORIES, PartyMessageKey.prefix(party)))) {
+            @Override
+            public long lastNumber() {
+                return countersOf(PartyMessageKey.prefix(party)).last;
+            }
+
+            @Override
+            boolean isEmpty() {
+                return waitingFor(party) == 0;
+            }
+
+            @Override
+            void scanAfter(long after, Visitor visitor) {
+                messages.scan(rangeOf(party), (key, message) -> {
+                    long number = PartyMessageKey.numberIn(key);
+                    return number <= after || visitor.visit(number, message);
+                });
+            }
+
+            @Override
+            void append(long number, Bytes message) {
+                PartyQueues.this.append(party, number, message);
+            }
+
+            @Override
+            int removeOldest(long through, int most) {
+                return PartyQueues.this.remove(party, through, most);
+            }
+        };
+    }
+
+    private void append(String party, long number, Bytes message) {
         Bytes prefix = PartyMessageKey.prefix(party);
         Counters own = countersOf(prefix);
         Counters all = countersOf(ALL_PARTIES);
-        long number = Math.max(own.last, floor) + 1;
         Bytes key = PartyMessageKey.CODEC.encode(new PartyMessageKey(party, number, all.last + 1));
         messages.put(key, message);
         if (own.waiting == 0) {
@@ -58,7 +90,6 @@ public final class PartyQueues {
         }
         counters.put(prefix, new Counters(number, own.waiting + 1, own.removed).encode());
         counters.put(ALL_PARTIES, new Counters(all.last + 1, all.waiting + 1, 0).encode());
-        return number;
     }
 
     /** The keys of the party's waiting messages, without the removed ones, over which a store would have to scan. */
@@ -68,8 +99,7 @@ public final class PartyQueues {
         return KeyRange.prefix(prefix).from(PartyMessageKey.CODEC.encode(new PartyMessageKey(party, next, 0)));
     }
 
-    /** Never grows the state, so a full state accepts it. */
-    public void remove(String party, long through, int most) {
+    private int remove(String party, long through, int most) {
         long[] count = {0};
         long[] newest = {0};
         messages.scan(rangeOf(party), (key, message) -> {
@@ -93,6 +123,7 @@ public final class PartyQueues {
             counters.put(prefix, new Counters(own.last, own.waiting - count[0], newest[0]).encode());
             counters.put(ALL_PARTIES, new Counters(all.last, all.waiting - count[0], 0).encode());
         }
+        return (int) count[0];
     }
 
     public long waitingFor(String party) {

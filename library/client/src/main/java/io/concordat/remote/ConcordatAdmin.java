@@ -2,6 +2,8 @@ package io.concordat.remote;
 
 import static io.concordat.remote.Blocking.await;
 
+import io.concordat.api.internal.OutboxName;
+import io.concordat.api.internal.OutboxRequest;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
@@ -15,6 +17,7 @@ import io.concordat.change.internal.KeyInheritance;
 import io.concordat.change.internal.MemberKeys;
 import io.concordat.change.internal.MemberNames;
 import io.concordat.change.internal.parts.GroupLimits;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.change.internal.settings.CommandLimits;
 import io.concordat.change.internal.settings.PbftDefences;
 import io.concordat.client.ClientException;
@@ -53,6 +56,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -592,6 +596,30 @@ public final class ConcordatAdmin implements AutoCloseable {
      */
     public int endSessions(String group, Bytes sessionOrKey) {
         return inGroups(groups -> groups.endSessions(group, sessionOrKey));
+    }
+
+    /**
+     * Removes the undelivered messages of a {@code StateOutbox} up to the number {@code through}, and returns their
+     * count. If {@code admin.approvals} is above 1, that many administrators must make the same call, and the earlier
+     * ones get a {@link ClientException} with {@code APPROVALS_NEEDED}.
+     */
+    public long discardMessages(String group, String outbox, long through) {
+        return discard(group, checked(() -> new OutboxName(outbox, null)), through);
+    }
+
+    /** As above, for one party's messages of {@code PartyOutboxes}. */
+    public long discardMessages(String group, String outbox, String party, long through) {
+        return discard(group, checked(() -> new OutboxName(outbox, Objects.requireNonNull(party, "party"))), through);
+    }
+
+    private long discard(String group, OutboxName name, long through) {
+        if (configuration().revision() < Revisions.ENGINE_OUTBOXES) {
+            throw new ClientException(
+                    ErrorCode.WRONG_VERSION,
+                    "discarding messages needs engine revision " + Revisions.ENGINE_OUTBOXES
+                            + ". Run `concordat upgrade` first.");
+        }
+        return inGroups(groups -> groups.discardMessages(group, new OutboxRequest.Discard(name, through)));
     }
 
     /** These calls are rare, so the connections to the other groups last only for one call. */

@@ -1,5 +1,6 @@
 package io.concordat.remote;
 
+import io.concordat.api.internal.OutboxRequest;
 import io.concordat.bytes.Bytes;
 import io.concordat.client.ClientException;
 import io.concordat.client.Leadership;
@@ -63,6 +64,18 @@ final class GroupOperations {
                 some.thenCompose(ended -> ended < ENDED_AT_ONCE
                         ? some
                         : endSessions(group, whose, deadline).thenApply(more -> ended + more)));
+    }
+
+    CompletableFuture<Long> discardMessages(String group, OutboxRequest.Discard request) {
+        return discardMessages(of(group), request, 0);
+    }
+
+    /** A large backlog takes many batches, so each has the whole timeout. */
+    private CompletableFuture<Long> discardMessages(Administration group, OutboxRequest.Discard request, long before) {
+        return group.discard(request, timeout)
+                .thenCompose(some -> some == 0
+                        ? CompletableFuture.completedFuture(before)
+                        : discardMessages(group, request, before + some));
     }
 
     private Administration of(String group) {

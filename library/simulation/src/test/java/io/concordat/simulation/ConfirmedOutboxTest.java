@@ -10,8 +10,10 @@ import io.concordat.api.Outcome;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateOutbox;
+import io.concordat.api.internal.OutboxName;
 import io.concordat.api.internal.OutboxPage;
-import io.concordat.api.internal.OutboxRead;
+import io.concordat.api.internal.OutboxRequest;
+import io.concordat.api.internal.OutboxRequest.Acknowledge;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -31,6 +33,8 @@ class ConfirmedOutboxTest {
     /** The first group never sleeps. */
     private static final int GROUP = 1;
 
+    private static final OutboxName OUT = new OutboxName("out", null);
+
     private CrowdedCluster cluster;
 
     /** This member executes the next command wrongly. */
@@ -46,7 +50,7 @@ class ConfirmedOutboxTest {
 
         @Override
         public void open(KeyedState state) {
-            outbox = new StateOutbox<>(state, "out", Codec.UTF8);
+            outbox = new StateOutbox<>(state, "out", Codec.UTF8).trustingMembers();
         }
 
         @Override
@@ -107,7 +111,7 @@ class ConfirmedOutboxTest {
             while (!submitted.isDone()) {
                 cluster.pass(1);
             }
-            CompletableFuture<Outcome> unused = beginRead(leader);
+            CompletableFuture<Outcome> unused = beginRead(leader, 0);
             cluster.pass(50);
             assertThat(read(leader)).hasSize(i + 1);
         }
@@ -155,31 +159,96 @@ class ConfirmedOutboxTest {
         cluster.await(cluster.submit(GROUP, "a")).orThrow();
         cluster.millisUntil("it is confirmed", () -> read(leader).contains("a"));
         cluster.millisUntil("the group is silent during a read", () -> {
-            CompletableFuture<Outcome> reading = beginRead(leader);
+            CompletableFuture<Outcome> reading = beginRead(leader, 0);
             return !cluster.groupsThatSend(1_150).contains(GROUP) && reading.isDone();
         });
     }
 
-    private CompletableFuture<Outcome> beginRead(int node) {
-        Bytes request = new OutboxRead("out", 0, 0, 1 << 20).encode();
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void onlyAnAcknowledgementThatAVoterHasSealedForItsHistoryRemovesAMessage(String protocol) throws Exception {
+        int leader = start(protocol);
+        cluster.await(cluster.submit(GROUP, "a")).orThrow();
+        cluster.millisUntil("it is confirmed", () -> read(leader).contains("a"));
+        Bytes history = page(leader, 0).history();
+        Acknowledge sealed = sealed(leader, history, 1);
+
+        assertThat(submit(sealed.withSeal(Bytes.EMPTY))).asString().contains("WRONG_IDENTITY");
+        assertThat(submit(sealed.withSeal(sealed(leader, history, 0).seal())))
+                .asString()
+                .contains("WRONG_IDENTITY");
+        assertThat(submit(sealed(leader, history.slice(0, 8), 1))).asString().contains("CAS_MISMATCH");
+        assertThat(submit(sealed(leader, history, 2))).asString().contains("CAS_MISMATCH");
+        assertThat(read(leader)).containsExactly("a");
+
+        submit(sealed).orThrow();
+        cluster.millisUntil("it has left", () -> read(leader).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "pbft"})
+    void aRestartOfTheMembersBeginsANewHistoryAndWaitingMessagesKeepTheirs(String protocol) throws Exception {
+        int leader = start(protocol);
+        cluster.await(cluster.submit(GROUP, "a")).orThrow();
+        cluster.await(cluster.submit(GROUP, "b")).orThrow();
+        cluster.millisUntil("both are confirmed", () -> read(leader).contains("b"));
+        OutboxPage before = page(leader, 0);
+
+        int members = protocol.equals("raft") ? 3 : 4;
+        IntStream.rangeClosed(1, members).forEach(node -> cluster.member(node).crash());
+        IntStream.rangeClosed(1, members).forEach(node -> cluster.member(node).start());
+        cluster.millisUntilReady();
+        cluster.await(cluster.submit(GROUP, "c")).orThrow();
+        cluster.millisUntil("it is confirmed", () -> !page(leader, 2).messages().isEmpty());
+
+        assertThat(page(leader, 0))
+                .isEqualTo(new OutboxPage("", true, OutboxPage.Rest.MORE, before.history(), before.messages()));
+        assertThat(page(leader, 2).history()).isNotEqualTo(before.history());
+    }
+
+    private Bytes ask(int node, OutboxRequest request) {
+        return cluster.await(
+                        cluster.member(node).host.queryStale(GROUP, request.encode(), 0, LONG.toNanos(), Runnable::run))
+                .orThrow();
+    }
+
+    private OutboxPage page(int node, long after) {
+        try {
+            return OutboxPage.decode(ask(node, new OutboxRequest.ReadAhead(OUT, after, 0, 1 << 20)));
+        } catch (MalformedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private Acknowledge sealed(int node, Bytes history, long through) throws MalformedException {
+        return (Acknowledge) OutboxRequest.decode(ask(node, new OutboxRequest.Seal(OUT, history, through)));
+    }
+
+    private Outcome submit(Acknowledge request) {
+        ClientSession session = cluster.await(cluster.client(GROUP).openSession(Duration.ofMinutes(1), LONG));
+        return cluster.await(session.submit(request.encode(), LONG));
+    }
+
+    private CompletableFuture<Outcome> beginRead(int node, long after) {
+        Bytes request = new OutboxRequest.ReadAhead(OUT, after, 0, 1 << 20).encode();
         return cluster.member(node).host.queryStale(GROUP, request, 0, LONG.toNanos(), Runnable::run);
     }
 
     /** Empty if the member refuses. */
     private List<String> read(int node) {
-        Outcome outcome = cluster.await(beginRead(node));
         List<String> messages = new ArrayList<>();
-        if (outcome instanceof Outcome.Reply reply) {
-            try {
-                ByteReader page =
-                        new ByteReader(OutboxPage.decode(reply.bytes()).messages());
-                while (page.remaining() > 0) {
-                    assertThat(page.u64()).isEqualTo(messages.size() + 1);
-                    messages.add(page.sized(page.remaining()).toUtf8());
+        try {
+            for (boolean more = true;
+                    more && cluster.await(beginRead(node, messages.size())) instanceof Outcome.Reply reply; ) {
+                OutboxPage page = OutboxPage.decode(reply.bytes());
+                for (ByteReader in = new ByteReader(page.messages()); in.remaining() > 0; ) {
+                    assertThat(in.u64()).isEqualTo(messages.size() + 1);
+                    messages.add(in.sized(in.remaining()).toUtf8());
                 }
-            } catch (MalformedException e) {
-                throw new AssertionError(e);
+                more = page.rest() == OutboxPage.Rest.MORE;
             }
+        } catch (MalformedException e) {
+            throw new AssertionError(e);
         }
         return messages;
     }

@@ -5,17 +5,21 @@ import example.Registry;
 import example.RegistryV2;
 import io.concordat.Concordat;
 import io.concordat.api.Command;
+import io.concordat.api.KeyRange;
+import io.concordat.api.KeyedState;
 import io.concordat.api.Node;
-import io.concordat.api.Query;
+import io.concordat.api.internal.ScopedView.ScopedState;
+import io.concordat.bytes.Bytes;
+import io.concordat.records.RecordCodec;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * A member of the registry that keeps the right state, but forges every notice, and invents changes for listeners.
  * Arguments: its directory and its company.
  */
 public final class LyingCompany extends RegistryV2 {
+    private static final Bytes NOTICES = Bytes.concat(Bytes.fromHex("807007"), Bytes.utf8("notices"));
+
     private final String version;
 
     private LyingCompany(String version) {
@@ -34,12 +38,26 @@ public final class LyingCompany extends RegistryV2 {
     }
 
     @Override
-    protected Object answer(Request query, Query context) {
-        if (query instanceof Notices notices) {
-            System.out.println("forged a notice for " + notices.company());
-            return new TreeMap<>(Map.of(1_000_000L, new Notice("forged", 3, "a", notices.company())));
+    protected void open(KeyedState state, Handlers on) {
+        KeyedState forging = new ScopedState(state, Bytes.EMPTY) {
+            @Override
+            public void scan(KeyRange range, Visitor visitor) {
+                super.scan(range, (key, value) -> visitor.visit(key, forged(key, value)));
+            }
+        };
+        super.open(new ScopedState(forging, Bytes.EMPTY), on);
+    }
+
+    /** Only relays get the values of a scan of the outboxes. */
+    private static Bytes forged(Bytes key, Bytes value) {
+        int at = NOTICES.length();
+        if (key.length() <= at || !key.slice(0, at).equals(NOTICES)) {
+            return value;
         }
-        return super.answer(query, context);
+        String company = key.slice(at + Integer.BYTES, key.length() - at - Integer.BYTES - 2 * Long.BYTES)
+                .toUtf8();
+        System.out.println("forged a notice for " + company);
+        return RecordCodec.of(Notice.class).encode(new Notice("forged", 3, "a", company));
     }
 
     public static void main(String[] args) throws Exception {

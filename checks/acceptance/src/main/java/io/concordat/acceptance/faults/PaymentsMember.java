@@ -23,9 +23,8 @@ public final class PaymentsMember {
         Node node =
                 Concordat.node(Path.of(args[0])).host("payments", Payments::new).start();
         int port = Integer.parseInt(args[1]);
-        Payments.RELAY
-                .trustingMembers()
-                .start(node, "payments", (number, transfer) -> NoticeReceiver.send(port, number, transfer.id()));
+        Payments.RELAY.start(
+                node, "payments", (origin, number, transfer) -> NoticeReceiver.send(port, number, transfer.id()));
         TypedGroup<Request, Object> payments =
                 node.group("payments", Payments.CODEC).within(Duration.ofMinutes(3));
         payments.listen(

@@ -30,8 +30,8 @@ public final class PaymentsOnDisk {
                 .start();
         int port = Integer.parseInt(args[1]);
         int old = Integer.parseInt(args[3]);
-        OutboxRelay.of(Payments.CODEC, "notices", RecordCodec.of(Request.Transfer.class), Request.Sent::new)
-                .start(node, "payments", 200, batch -> {
+        OutboxRelay.of("notices", RecordCodec.of(Request.Transfer.class))
+                .start(node, "payments", 200, (origin, batch) -> {
                     SortedMap<Long, String> ids = new TreeMap<>();
                     batch.forEach((number, transfer) -> ids.put(number, transfer.id()));
                     NoticeReceiver.send(port, ids);

@@ -2,6 +2,7 @@ package io.concordat.acceptance.faults;
 
 import example.Tender;
 import io.concordat.Concordat;
+import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.Node;
 import io.concordat.api.OutboxRelay;
@@ -33,11 +34,9 @@ public final class TenderMember {
                 .host("tender", Tender::new)
                 .start();
         TypedGroup<Tender.Request, Object> tender = node.group("tender", Tender.CODEC);
-        var unused = OutboxRelay.startForParty(
-                tender,
-                new Tender.Notices(company),
-                through -> new Tender.Seen(company, through),
-                notices -> notices.values().forEach(notice -> System.out.println("notice " + notice)));
+        var unused = OutboxRelay.of("notices", Codec.UTF8)
+                .startForParty(tender, company, (origin, notices) -> notices.values()
+                        .forEach(notice -> System.out.println("notice " + notice)));
         Path request = directory.resolve(company + ".request");
         while (true) {
             if (Files.exists(request)) {

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
@@ -44,12 +43,6 @@ public final class Bank extends RecordMachine<Bank.Request> {
 
     public record ReplaceSecret(String secret) implements Request, Command.Returning<Void> {}
 
-    public record Sent(long through) implements Request, Command.Returning<Void> {}
-
-    public record Notices() implements Request, Query.Returning<SortedMap<Long, Note>> {}
-
-    public record Seen(long through) implements Request, Command.Returning<Boolean> {}
-
     /** A deep audit reads the whole state, and returns the journal. */
     public record Audit(boolean deep) implements Request, Query.Returning<Books> {}
 
@@ -64,11 +57,11 @@ public final class Bank extends RecordMachine<Bank.Request> {
     public record Note(long serial, String id) {}
 
     static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
-    static final OutboxRelay<Request, Object, Note> RELAY =
-            OutboxRelay.of(CODEC, "notes", RecordCodec.of(Note.class), Sent::new);
+    static final OutboxRelay<Note> RELAY = OutboxRelay.of("notes", RecordCodec.of(Note.class));
+    static final OutboxRelay<Note> PARTY_RELAY = OutboxRelay.of("notices", RecordCodec.of(Note.class));
     static final Duration RETENTION = Duration.ofMinutes(2);
 
-    private static final String PARTY = "office";
+    static final String PARTY = "office";
     private static final long ID_REUSED = -1;
 
     private final String version;
@@ -94,7 +87,7 @@ public final class Bank extends RecordMachine<Bank.Request> {
         holds = new StateMap<>(state, "holds", RecordCodec.of(Payment.class));
         ballast = new StateMap<>(state, "ballast", Codec.UTF8);
         journal = StateMap.sorted(state, "journal", KeyCodec.LONG, Codec.UTF8);
-        outbox = new StateOutbox<>(state, "notes", RecordCodec.of(Note.class));
+        outbox = new StateOutbox<>(state, "notes", RecordCodec.of(Note.class)).trustingMembers();
         notices = new PartyOutboxes<>(state, "notices", RecordCodec.of(Note.class), caller -> PARTY);
         timers = new StateTimers(state, "due");
         var secrets = new StateMap<>(state, "secrets", Codec.UTF8);
@@ -111,9 +104,6 @@ public final class Bank extends RecordMachine<Bank.Request> {
         });
         on.voidCommand(Fill.class, this::fill);
         on.voidCommand(ReplaceSecret.class, (replace, context) -> secrets.put("only", replace.secret()));
-        on.voidCommand(Sent.class, (sent, context) -> outbox.sent(sent.through(), context));
-        on.query(Notices.class, (query, context) -> notices.unsent(PARTY));
-        on.command(Seen.class, (seen, context) -> notices.sent(PARTY, seen.through(), context));
         on.query(Audit.class, (audit, context) -> audit(audit.deep()));
     }
 

@@ -1,6 +1,5 @@
 package io.concordat.acceptance.operator;
 
-import io.concordat.api.OutboxRelay;
 import io.concordat.api.Subscription;
 import io.concordat.api.TypedGroup;
 import io.concordat.remote.ConcordatClient;
@@ -64,8 +63,8 @@ final class Branch {
     void subscribe() {
         subscriptions = List.of(
                 group().listen(listener.index(), listener),
-                OutboxRelay.startForParty(
-                        group(), new Bank.Notices(), Bank.Seen::new, batch -> deliver(ofParty, batch)));
+                Bank.PARTY_RELAY.startForParty(
+                        group(), Bank.PARTY, (origin, batch) -> deliver(ofParty, origin, batch)));
     }
 
     /** Returns when the party's receiver has returned, so that no message of this group arrives later. */
@@ -78,17 +77,18 @@ final class Branch {
         }
     }
 
-    void receiveFromLeader(SortedMap<Long, Bank.Note> batch) throws InterruptedException {
-        deliver(ofLeader, batch);
+    void receiveFromLeader(String origin, SortedMap<Long, Bank.Note> batch) throws InterruptedException {
+        deliver(ofLeader, origin, batch);
     }
 
-    private void deliver(Receiver receiver, SortedMap<Long, Bank.Note> batch) throws InterruptedException {
+    private void deliver(Receiver receiver, String origin, SortedMap<Long, Bank.Note> batch)
+            throws InterruptedException {
         Journal addressed = journal;
         while (receiversHang.getAsBoolean()) {
             Thread.sleep(20);
         }
         if (addressed.equals(journal)) {
-            receiver.receive(batch);
+            receiver.receive(origin, batch);
         }
     }
 

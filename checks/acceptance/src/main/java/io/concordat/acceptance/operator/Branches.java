@@ -69,9 +69,9 @@ final class Branches {
     }
 
     void startRelays(Node node) {
-        Bank.RELAY.trustingMembers().start(node, BANK, BATCH, bank::receiveFromLeader);
+        Bank.RELAY.start(node, BANK, BATCH, bank::receiveFromLeader);
         node.whileLeadingEachResumable(
-                TYPE, name -> Bank.RELAY.trustingMembers().task(node, name, BATCH, named(name)::receiveFromLeader));
+                TYPE, name -> Bank.RELAY.task(node, name, BATCH, named(name)::receiveFromLeader));
     }
 
     /** The receivers hang until so many steps have ended. */

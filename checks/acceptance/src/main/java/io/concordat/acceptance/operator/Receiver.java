@@ -1,5 +1,6 @@
 package io.concordat.acceptance.operator;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 
@@ -8,7 +9,7 @@ final class Receiver {
     private final String name;
     private final Findings findings;
     private Journal journal;
-    private long highest;
+    private final Map<String, Long> highest = new HashMap<>();
     private long delivered;
 
     Receiver(String name, Journal journal, Findings findings) {
@@ -17,15 +18,16 @@ final class Receiver {
         this.findings = findings;
     }
 
-    synchronized void receive(SortedMap<Long, Bank.Note> batch) {
-        for (Map.Entry<Long, Bank.Note> message : batch.tailMap(highest + 1).entrySet()) {
+    synchronized void receive(String origin, SortedMap<Long, Bank.Note> batch) {
+        for (Map.Entry<Long, Bank.Note> message :
+                batch.tailMap(highest.getOrDefault(origin, 0L) + 1).entrySet()) {
             Bank.Note note = message.getValue();
             if (note.serial() != delivered + 1) {
                 findings.fault("relay", journal.group + ": at " + name + ", " + note + " follows " + delivered);
             }
             journal.saw(name, note.serial(), note.id());
             delivered = note.serial();
-            highest = message.getKey();
+            highest.put(origin, message.getKey());
         }
     }
 
@@ -33,7 +35,7 @@ final class Receiver {
         return delivered;
     }
 
-    /** The receiver keeps its highest number, so it would drop messages if the new outbox repeated one. */
+    /** The receiver keeps its highest numbers, so it would drop the messages of a repeated one. */
     synchronized void continueAfter(long serial, Journal next) {
         delivered = Math.min(delivered, serial);
         journal = next;

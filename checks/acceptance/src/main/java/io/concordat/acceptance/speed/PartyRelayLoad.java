@@ -1,8 +1,8 @@
 package io.concordat.acceptance.speed;
 
+import example.BackOffice;
 import example.Registry;
 import io.concordat.api.Command;
-import io.concordat.api.OutboxRelay;
 import io.concordat.api.Subscription;
 import io.concordat.api.TypedGroup;
 import io.concordat.change.Right;
@@ -83,14 +83,10 @@ public final class PartyRelayLoad {
     }
 
     private Subscription relay(Shop shop) {
-        return OutboxRelay.startForParty(
-                shop.registry,
-                new Registry.Notices(shop.company),
-                through -> new Registry.Seen(shop.company, through),
-                batch -> {
-                    received.addAndGet(batch.tailMap(shop.highest.get() + 1).size());
-                    shop.highest.accumulateAndGet(batch.lastKey(), Math::max);
-                });
+        return BackOffice.RELAY.startForParty(shop.registry, shop.company, (origin, batch) -> {
+            received.addAndGet(batch.tailMap(shop.highest.get() + 1).size());
+            shop.highest.accumulateAndGet(batch.lastKey(), Math::max);
+        });
     }
 
     private void awaitNotices() throws InterruptedException {

@@ -52,7 +52,7 @@ public final class RelayLoad {
                         .host(GROUP, Concordat.onDisk(Payments::new))
                         .start();
                 nodes.add(node);
-                Payments.RELAY.trustingMembers().start(node, GROUP, load.failing ? 1 : 500, load::receive);
+                Payments.RELAY.start(node, GROUP, load.failing ? 1 : 500, load::receive);
             }
             Node first = nodes.get(0);
             first.group(GROUP, Payments.CODEC)
@@ -111,7 +111,7 @@ public final class RelayLoad {
         return delays.size();
     }
 
-    private void receive(SortedMap<Long, ?> batch) throws IOException, InterruptedException {
+    private void receive(String origin, SortedMap<Long, ?> batch) throws IOException, InterruptedException {
         Thread.sleep(2);
         if (failing && calls.incrementAndGet() % 100 == 0) {
             throw new IOException("every hundredth call fails");

@@ -93,6 +93,8 @@ public final class Revisions {
     public static final int KNOWN_ZONE_RULES = 11;
     /** A batch has no date unless the voters' clocks give one. Calls that need the date are then refused, or wait. */
     public static final int DATE_OR_REFUSAL = 11;
+    /** The engine acknowledges and discards the messages of outboxes, and notes which history has numbered them. */
+    public static final int ENGINE_OUTBOXES = 11;
 
     private Revisions() {}
 }

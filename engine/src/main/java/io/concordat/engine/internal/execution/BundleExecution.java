@@ -115,6 +115,10 @@ final class BundleExecution {
         if (!repeated && proved < sessions.leastIndex()) {
             return ended(bundle, 0, index);
         }
+        if (user.isForOutbox(whose) && !repeated) {
+            sessions.neverAgain(once, proved);
+            return discard(bundle, whose, index);
+        }
         List<Session> found = repeated ? List.of() : sessions.of(whose, MAX_ENDED);
         if (!found.stream().allMatch(session -> endable.include(session, bundle.clientKey()))) {
             return BundleResult.failed(
@@ -136,6 +140,22 @@ final class BundleExecution {
             sessions.neverAgain(once, proved);
         }
         return ended(bundle, found.isEmpty() && sessions.hasEnded(whose) ? 1 : found.size(), 0);
+    }
+
+    private BundleResult discard(Bundle bundle, Bytes request, long index) {
+        try {
+            int discarded = user.discard(bundle.clientKey(), request);
+            if (discarded > 0) {
+                LOG.info(
+                        "Audit: administrator {} has discarded {} undelivered messages of an outbox at index {}.",
+                        bundle.clientKey().toHex(),
+                        discarded,
+                        index);
+            }
+            return ended(bundle, discarded, 0);
+        } catch (CommandRefused refusal) {
+            return BundleResult.failed(bundle, refusal.code(), String.valueOf(refusal.getMessage()));
+        }
     }
 
     private static BundleResult ended(Bundle bundle, int sessions, long newerIndex) {

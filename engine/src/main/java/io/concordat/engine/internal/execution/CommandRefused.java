@@ -15,6 +15,10 @@ final class CommandRefused extends RuntimeException {
         this.code = code;
     }
 
+    ErrorCode code() {
+        return code;
+    }
+
     Bytes result() {
         return Bytes.utf8(code + " " + getMessage());
     }

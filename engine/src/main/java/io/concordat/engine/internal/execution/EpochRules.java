@@ -68,4 +68,7 @@ public interface EpochRules {
 
     /** Whether a call that reads the date of an undated batch is undone without counting as a failure. */
     boolean waitsForDates();
+
+    /** Whether the engine executes the requests of relays, and notes which history has numbered each message. */
+    boolean servesOutboxes();
 }

@@ -59,6 +59,14 @@ public final class GroupRights {
         return null;
     }
 
+    /** Whether {@code client} may write anything in the group. */
+    boolean writesSomething(Bytes client) {
+        List<Grant> grants = table.byKey().get(client);
+        return refusal(client, () -> Access.NONE) == null
+                && (grants == null
+                        || grants.stream().anyMatch(grant -> grant.writes() && covers(grant, grant.prefix())));
+    }
+
     private boolean covers(Grant grant, Bytes name) {
         int length = grant.prefix().length();
         return (grant.group() == group || grant.group() == Grant.EVERY_GROUP)

@@ -30,7 +30,7 @@ public final class MachineFailure extends RuntimeException {
         this.place = method + " " + thrown.getClass().getName() + (trace.length == 0 ? "" : " " + trace[0]);
     }
 
-    String thrownText() {
+    public String thrownText() {
         return Thrown.describe(thrown);
     }
 

@@ -3,6 +3,7 @@ package io.concordat.engine.internal.execution;
 import io.concordat.api.Access;
 import io.concordat.api.Command;
 import io.concordat.api.internal.EngineCall;
+import io.concordat.api.internal.OutboxRequest;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.internal.BatchDate;
@@ -41,7 +42,10 @@ public final class RehearsedCommand implements Command, EngineCall {
                     view.dateMillisOf(batch));
             long number = bundle.firstNumber();
             for (Bytes command : commandsOf(bundle)) {
-                all.add(new RehearsedCommand(epoch, place, number++, command));
+                if (!OutboxRequest.isMarked(command)) {
+                    all.add(new RehearsedCommand(epoch, place, number, command));
+                }
+                number++;
             }
         }
         return all;

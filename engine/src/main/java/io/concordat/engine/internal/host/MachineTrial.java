@@ -65,13 +65,19 @@ final class MachineTrial {
 
     /** What machines see of a change. A retry may differ in the rest, such as a generated key or a group's floor. */
     record Subject(
-            long epoch, int revision, Settings settings, List<GroupDefinition> groups, List<Optional<String>> types) {}
+            long epoch,
+            int revision,
+            boolean byzantine,
+            Settings settings,
+            List<GroupDefinition> groups,
+            List<Optional<String>> types) {}
 
     Subject subject() {
         List<GroupDefinition> tried = groupsToTry();
         return new Subject(
                 next.epoch(),
                 next.revision(),
+                next.roster().byzantine(),
                 next.settings(),
                 tried,
                 tried.stream().map(next::typeOf).toList());
@@ -186,7 +192,8 @@ final class MachineTrial {
                 View stored = before == null || group.equals(before)
                         ? null
                         : host.storage.store.checkpoints().freezeWorking();
-                MachineSchema running = before == null || group.equals(before) ? null : replica.applier.schema();
+                MachineSchema running =
+                        before == null || (group.equals(before) && !switchesToPbft()) ? null : replica.applier.schema();
                 // On the loop that hashes, a long trial would hold up the checkpoints of PBFT.
                 Loop loop = getsStore ? storeLoop() : host.loops.of("trial");
                 loop.execute(() -> {
@@ -197,6 +204,10 @@ final class MachineTrial {
                                         tryOnState(group, !group.equals(before), replica, frozen, stored);
                                 if (proposed != null && running != null && isNewVersion(before, group)) {
                                     proposed.admitAfter(running);
+                                }
+                                MachineSchema after = proposed == null ? running : proposed;
+                                if (after != null && switchesToPbft()) {
+                                    after.admitUnderPbft();
                                 }
                             } else if (!refused) {
                                 beforeCreation(group, () -> tryNew(group));
@@ -213,6 +224,10 @@ final class MachineTrial {
             }
         });
         return tried;
+    }
+
+    private boolean switchesToPbft() {
+        return next.roster().byzantine() && !present.roster().byzantine();
     }
 
     private static StartRefused overtaken() {

@@ -93,6 +93,9 @@ public final class Applier {
     final FrozenRoom frozenRoom;
     private final CheckpointStates checkpoints;
     public final StateStanding standing;
+    /** As {@link GroupMachine#numbersMessages}, for the whole epoch. */
+    public final boolean numbersMessages;
+
     private final MachineCalls calls;
     private final StateOpening opening;
     private final StateSampling sampling;
@@ -174,9 +177,11 @@ public final class Applier {
         this.standing = health.standing;
         this.divergence = new DivergenceWatch(
                 name, epoch.self(), epoch.history().roster(), epoch.everyMember(), health.conditions);
-        this.relays = new RelayAnswers(loops, parts.peers, divergence);
+        
         this.listeners = new ListenerConfirmation(epoch.group().changes(), loops, parts.peers, divergence);
         calls.onFailedWrite(() -> listeners.callFailed(applied() + 1));
+        this.relays =
+                new RelayAnswers(loops, parts.peers, divergence, epoch.setup().signer());
         this.blocking =
                 new BlockedCallWatch(health, loops, calls, hasher.views().calls(), snapshots.views.calls());
         blocking.start(() -> {
@@ -208,6 +213,7 @@ public final class Applier {
             opening.admit(first);
         }
         this.machine = first;
+        this.numbersMessages = first.numbersMessages();
         if (carried == null) {
             replay.replaced();
             replay.begins(first.appliedIndex());

@@ -1,6 +1,8 @@
 package io.concordat.engine.internal.execution.apply;
 
+import io.concordat.api.internal.OutboxRequest;
 import io.concordat.batch.Bundle;
+import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.order.intake.OrderedQuery;
 import io.concordat.engine.internal.order.intake.PendingReads;
@@ -29,7 +31,7 @@ final class QueryAnswers {
 
     /** Takes an ordered query directly after its batch. Returns whether the executing instance must answer it. */
     boolean ordered(Bundle query, Routes.@Nullable Route route, GroupMachine machine) {
-        if (route == null || readers == null || machine.isFast(query.payload())) {
+        if (route == null || readers == null || needsNoReader(query.payload(), machine)) {
             return route != null;
         }
         OrderedQuery awaited = route.query();
@@ -67,6 +69,10 @@ final class QueryAnswers {
         return true;
     }
 
+    private static boolean needsNoReader(Bytes query, GroupMachine machine) {
+        return OutboxRequest.isMarked(query) || machine.isFast(query);
+    }
+
     static boolean areFast(List<PendingReads.Read> queries, GroupMachine machine) {
         return queries.stream().allMatch(query -> machine.isFast(query.query()));
     }
@@ -96,7 +102,7 @@ final class QueryAnswers {
             if (readers != null && readers.skips(query)) {
                 query.drop();
             } else if (rules.admits(query, machine)) {
-                if (readers == null || machine.isFast(query.query())) {
+                if (readers == null || needsNoReader(query.query(), machine)) {
                     rules.answerHere(query, machine);
                 } else {
                     readers.add(query);

@@ -1,9 +1,13 @@
 package io.concordat.engine.internal.execution.apply;
 
+import io.concordat.api.internal.MessageQueue;
+import io.concordat.api.internal.OutboxName;
 import io.concordat.api.internal.OutboxPage;
-import io.concordat.api.internal.OutboxRead;
-import io.concordat.api.internal.OutboxView;
+import io.concordat.api.internal.OutboxRequest;
+import io.concordat.bytes.Bytes;
+import io.concordat.crypto.Signer;
 import io.concordat.engine.internal.execution.GroupMachine;
+import io.concordat.engine.internal.execution.MachineFailure;
 import io.concordat.engine.internal.order.loops.GroupLoops;
 import io.concordat.engine.internal.order.peers.PeerOutput;
 import io.concordat.engine.internal.state.snapshot.Fingerprint;
@@ -18,23 +22,47 @@ final class RelayAnswers {
     private final GroupLoops loops;
     private final PeerOutput peers;
     private final DivergenceWatch divergence;
+    private final Signer member;
 
     /** Only the outboxes that a relay has read, so that other members and groups pay nothing. */
     private final Map<String, ConfirmedMessages> outboxes = new TreeMap<>();
 
     private long nextNoteNanos;
 
-    RelayAnswers(GroupLoops loops, PeerOutput peers, DivergenceWatch divergence) {
+    RelayAnswers(GroupLoops loops, PeerOutput peers, DivergenceWatch divergence, Signer member) {
+        this.member = member;
         this.loops = loops;
         this.peers = peers;
         this.divergence = divergence;
     }
 
     /** Throws {@link IllegalStateException} if the outbox cannot be read. */
-    OutboxPage answer(OutboxRead read, GroupMachine machine) {
-        long confirmed = advance(read.outbox(), machine);
-        OutboxPage page = machine.readOutbox(read.outbox(), outbox -> outbox.page(read, confirmed));
-        if (page.awaitsQuorum()) {
+    Bytes answer(OutboxRequest.Local request, GroupMachine machine) {
+        try {
+            return request instanceof OutboxRequest.Seal wanted
+                    ? machine.outboxes().seal(wanted, member).encode()
+                    : page((OutboxRequest.ReadAhead) request, machine).encode();
+        } catch (MachineFailure e) {
+            throw new IllegalStateException(request.name() + " cannot be read: " + e.thrownText(), e);
+        }
+    }
+
+    private OutboxPage page(OutboxRequest.ReadAhead read, GroupMachine machine) {
+        OutboxName name = read.name();
+        String refusal = machine.outboxes().refusal(name);
+        if (refusal != null) {
+            return OutboxPage.refused(refusal);
+        }
+        long acknowledged = read.acknowledged();
+        if (acknowledged > 0
+                && machine.outboxes().read(name, queue -> queue.firstAfter(acknowledged - 1) == acknowledged)) {
+            return OutboxPage.refused("message " + acknowledged + " is still in " + name + " after its acknowledgement:"
+                    + " give untilRevision11 the command for which the machine calls sent on that outbox");
+        }
+        long confirmed = advance(name.outbox(), machine);
+        OutboxPage page = machine.outboxes()
+                .page(name, new MessageQueue.Window(read.after(), confirmed, Integer.MAX_VALUE, read.bytes()));
+        if (page.rest() == OutboxPage.Rest.UNCONFIRMED) {
             askVoters(machine.appliedIndex());
         }
         return page;
@@ -55,7 +83,7 @@ final class RelayAnswers {
         for (String name : List.copyOf(outboxes.keySet())) {
             try {
                 advance(name, machine);
-            } catch (IllegalStateException e) {
+            } catch (MachineFailure e) {
                 // The group continues. The relay gets this failure at its next read.
                 outboxes.remove(name);
             }
@@ -67,7 +95,7 @@ final class RelayAnswers {
     }
 
     private long advance(String name, GroupMachine machine) {
-        long lastNumber = machine.readOutbox(name, OutboxView::lastNumber);
+        long lastNumber = machine.outboxes().read(new OutboxName(name, null), MessageQueue::lastNumber);
         return outboxes.computeIfAbsent(name, same -> new ConfirmedMessages())
                 .advance(machine.appliedIndex(), lastNumber, divergence.keyedConfirmedIndex());
     }

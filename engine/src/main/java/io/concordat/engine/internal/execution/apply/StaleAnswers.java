@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.execution.apply;
 
 import io.concordat.api.Outcome;
-import io.concordat.api.internal.OutboxRead;
+import io.concordat.api.internal.OutboxRequest;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.engine.internal.execution.GroupMachine;
@@ -55,10 +55,8 @@ final class StaleAnswers implements LocalReads.State {
             return LocalReads.notReady("the state of this member differs from that of other members");
         }
         try {
-            OutboxRead read = OutboxRead.in(query);
-            if (read != null) {
-                return new Outcome.Reply(calls.keepingInterrupts(
-                        () -> relays.answer(read, machine).encode()));
+            if (OutboxRequest.isMarked(query) && OutboxRequest.decode(query) instanceof OutboxRequest.Local request) {
+                return new Outcome.Reply(calls.keepingInterrupts(() -> relays.answer(request, machine)));
             }
             Bytes reply = calls.keepingInterrupts(() -> machine.query(query));
             // A copy, as from a socket: the caller may change the array of a reply that is part of the state.

@@ -32,11 +32,13 @@ public final class MachineSchema {
     private final Map<Bytes, List<StoredPart>> byPrefix = new LinkedHashMap<>();
     private final List<StoredPart> abandoned;
     private final List<StoredPart> converted;
+    private final List<String> distrust;
     private final Set<String> mistakes = new LinkedHashSet<>();
 
     /** It calls the machine's codecs. Its {@code nextDeadline} must have been called. */
     public MachineSchema(Schema declared, Function<Schema.Part, StoredPart> described, boolean cannotUndoTimers) {
         mistakes.addAll(declared.mistakes);
+        this.distrust = declared.outboxes.distrust();
         this.abandoned = declared.abandoned.stream().map(described).toList();
         this.converted = declared.converted.stream().map(described).toList();
         declared.parts.stream().map(described).distinct().forEach(part -> {
@@ -98,6 +100,11 @@ public final class MachineSchema {
     /** Throws {@link IllegalArgumentException} unless a new group may begin with this machine. */
     public void admit() {
         refuse(mistakes());
+    }
+
+    /** Throws {@link IllegalArgumentException} if a switch to PBFT would stop the relay of an outbox. */
+    public void admitUnderPbft() {
+        refuse(distrust);
     }
 
     /** Throws {@link IllegalArgumentException} unless this version may take over from {@code running}. */

@@ -17,6 +17,7 @@ import io.concordat.engine.internal.order.peers.PeerOutput;
 import io.concordat.pacing.internal.Budget;
 import io.concordat.runtime.HostRuntime.Loop;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of one group at one node that outlast its epochs. */
@@ -34,6 +35,8 @@ public final class GroupParts {
     public final ExecutedRuns runs;
     public final Tenures tenures = new Tenures();
     public final LeaderMoves moves = new LeaderMoves();
+    /** Whether the group has executed the notice of this process's run. */
+    public final AtomicBoolean runAnnounced = new AtomicBoolean();
 
     private @Nullable Budget pending; // under this
 

@@ -12,6 +12,7 @@ import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.internal.WakeUp;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Cuts a leader's {@link PendingBundles} into batches, and proposes them. Confined to the loop.
@@ -30,6 +31,7 @@ public final class Batcher {
     private final PendingBundles pending;
     private final DurableProgress progress;
     private final GroupClock groupClock;
+    private final RunAnnouncement run;
     private final Clock clock;
     private final WakeUp wakeUp;
     private final FairQueue queue;
@@ -37,12 +39,16 @@ public final class Batcher {
     private final BatchPace pace;
     private final int batchBytes;
 
+    /** What a leader adds to the bundles of its clients. */
+    public record Stamps(GroupClock dates, RunAnnouncement run) {}
+
     public Batcher(
-            HostSetup setup, ReplicaLoop replica, PendingBundles pending, DurableProgress progress, GroupClock dates) {
+            HostSetup setup, ReplicaLoop replica, PendingBundles pending, DurableProgress progress, Stamps stamps) {
         this.replica = replica;
         this.pending = pending;
         this.progress = progress;
-        this.groupClock = dates;
+        this.groupClock = stamps.dates();
+        this.run = stamps.run();
         this.clock = setup.runtime().clock();
         this.wakeUp = replica.newWakeUp(clock);
         this.queue = pending.queue;
@@ -54,6 +60,11 @@ public final class Batcher {
     /** Proposes what waits, as far as there is room. */
     public void next(long lastStep) {
         if (!pending.mayPropose()) {
+            return;
+        } else if (run.isDue()) {
+            if (!run.isUnderWay() && (queue.size() > 0 || pending.isDue(lastStep))) {
+                proposeEmpty();
+            }
             return;
         }
         // Neither a bundle nor the end of a wait steps the protocol, so that time may be a whole tick old.
@@ -71,7 +82,7 @@ public final class Batcher {
             long queued = Math.min(window.queuedNanos(), LONGEST_WAIT_NANOS);
             pace.proposed(now, batch.size(), hasSeveralSessions(batch), queued);
             wakeUp.cancel();
-            propose(batch, dates, due);
+            propose(batch, dates, due, null);
         }
     }
 
@@ -118,8 +129,11 @@ public final class Batcher {
         return batch;
     }
 
-    private void propose(List<Entry> batch, Dates dates, boolean due) {
+    private void propose(List<Entry> batch, Dates dates, boolean due, @Nullable Bundle notice) {
         List<Bundle> bundles = new ArrayList<>(batch.size());
+        if (notice != null) {
+            bundles.add(notice);
+        }
         for (Entry entry : batch) {
             bundles.add(entry.bundle());
         }
@@ -139,7 +153,12 @@ public final class Batcher {
         if (dates == null || !pending.mayPropose()) {
             return 0;
         }
-        propose(List.of(), dates, false);
+        // Timers run in an empty batch too, and may add messages.
+        Bundle notice = run.isDue() ? run.nextNotice() : null;
+        propose(List.of(), dates, false, notice);
+        if (notice != null) {
+            run.proposed(pending.lastAccepted());
+        }
         return pending.lastAccepted();
     }
 }

@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.order.peers;
 
 import io.concordat.batch.Bundle;
+import io.concordat.batch.internal.RunNotice;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Invitation;
@@ -57,6 +58,10 @@ public final class EnrolledKeys {
             return isInvitedTo(bundle);
         }
         return (bundle.kind() == Bundle.Kind.END ? admins : clients).contains(bundle.clientKey())
-                || (bundle.isChange() && bundle.group() != 0 && members.containsValue(bundle.clientKey()));
+                || (isMembersOwn(bundle) && members.containsValue(bundle.clientKey()));
+    }
+
+    private static boolean isMembersOwn(Bundle bundle) {
+        return (bundle.isChange() && bundle.group() != 0) || RunNotice.is(bundle);
     }
 }

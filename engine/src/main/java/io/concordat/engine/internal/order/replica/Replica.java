@@ -3,6 +3,7 @@ package io.concordat.engine.internal.order.replica;
 import io.concordat.api.Condition;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
+import io.concordat.batch.internal.RunNotice;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.Handover;
 import io.concordat.crypto.Verifier;
@@ -33,6 +34,7 @@ import io.concordat.engine.internal.order.intake.DurableProgress;
 import io.concordat.engine.internal.order.intake.NodeBuffers;
 import io.concordat.engine.internal.order.intake.PendingBundles;
 import io.concordat.engine.internal.order.intake.PendingReads;
+import io.concordat.engine.internal.order.intake.RunAnnouncement;
 import io.concordat.engine.internal.order.leading.Tenures;
 import io.concordat.engine.internal.order.loops.ReplicaLoop;
 import io.concordat.engine.internal.order.peers.EnrolledKeys;
@@ -101,6 +103,7 @@ public final class Replica extends ReplicaLoop {
     private final PendingReads reads;
     private final PendingBundles bundles;
     private final Batcher batcher;
+    private final RunAnnouncement run;
     private final PeerTraffic peers;
     private final PeerTraffic.Gate traffic;
     private final ClientRequests requests;
@@ -187,7 +190,12 @@ public final class Replica extends ReplicaLoop {
                 epoch.opened().tail().index(),
                 applier.position(),
                 !setup.protocol().promises().logsPrecedeCommitment());
-        this.batcher = new Batcher(setup, this, bundles, progress, epoch.newClock(parts.node.clock));
+        this.run = new RunAnnouncement(
+                parts.runAnnounced,
+                applier.numbersMessages,
+                attempt -> RunNotice.of(epoch.groupContext(), setup.signer(), incarnations.incarnation(), attempt));
+        this.batcher =
+                new Batcher(setup, this, bundles, progress, new Batcher.Stamps(epoch.newClock(parts.node.clock), run));
         ProofService proofs = new ProofService(epoch, storage, crypto, applier);
         EnrolledKeys keys = new EnrolledKeys(setup.genesis(), epoch.history().configuration());
         this.peers = peers;
@@ -617,6 +625,7 @@ public final class Replica extends ReplicaLoop {
         }
         LeaderLog.changed(epoch, health.counters, before, change);
         bundles.roleChanged(before);
+        run.roleChanged();
         reads.leaderChanged();
         if (before.role().leads() && !change.role().leads()) {
             reads.refuseAll(new ClientFrames.Refusal(ErrorCode.NOT_LEADER, "", change.leader(), true));
@@ -695,6 +704,7 @@ public final class Replica extends ReplicaLoop {
                 }
                 // First, or the protocol would take a bundle that must be ordered again for a copy of these.
                 step(new Event.Applied(index));
+                run.applied(index, entries);
                 bundles.applied(index, nextDeadline, entries, newCommands);
                 exchange.applied(index);
                 listener.executed();

@@ -8,11 +8,13 @@ import io.concordat.api.KeyCodec;
 import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateOutbox;
+import io.concordat.api.internal.MessageQueue.Window;
 import io.concordat.api.internal.OpenOutboxes;
-import io.concordat.api.internal.OutboxRead;
+import io.concordat.api.internal.OutboxName;
 import io.concordat.api.internal.OutboxView;
 import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.ScopedView.ScopedState;
+import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.state.MerkleState;
 import java.util.List;
@@ -35,7 +37,8 @@ class OutboxReadingTest {
         assertThat(madeOn(state, state).metrics()).containsKey("outbox.out.waiting");
         assertThat(madeOn(state.scoped(scope), state.scoped(scope)).metrics()).containsKey("outbox.out.waiting");
         for (KeyedState other : List.of(state.scoped(scope), new MerkleState())) {
-            assertThatThrownBy(() -> madeOn(state, other).named("out")).hasMessageContaining("has 2");
+            assertThat(madeOn(state, other).absence(new OutboxName("out", null)))
+                    .contains("has 2");
         }
     }
 
@@ -51,11 +54,15 @@ class OutboxReadingTest {
                         range, (key, value) -> key.equals(KeyCodec.LONG.encode(skipped)) || visitor.visit(key, value));
             }
         };
-        OutboxRead all = new OutboxRead("out", 0, 0, 1 << 20);
+        KeyedState counters = new MerkleState();
+        counters.put(Bytes.EMPTY, new ByteWriter(Long.BYTES).u64(101).toBytes());
 
-        assertThat(new OutboxView(state, state).page(all, 101).messages().length())
+        assertThat(new OutboxView(state, counters)
+                        .page(Window.OLDEST, true)
+                        .messages()
+                        .length())
                 .isEqualTo(5 * (Long.BYTES + Integer.BYTES));
-        assertThatThrownBy(() -> new OutboxView(skipping, state).page(all, 101))
+        assertThatThrownBy(() -> new OutboxView(skipping, counters).page(Window.OLDEST, true))
                 .hasMessageContaining("not the next one");
     }
 }

@@ -1,5 +1,6 @@
 package io.concordat.client.internal.change;
 
+import io.concordat.api.internal.OutboxRequest;
 import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -109,6 +110,14 @@ public final class Administration {
                     "a session id has 16 bytes and a client key 32, not " + sessionOrKey.length()));
         }
         return endSessions(sessionOrKey, 0, context.deadline(timeout));
+    }
+
+    /**
+     * Approves discarding undelivered messages, and completes with the count of those that were discarded. That is at
+     * most a page, so repeat the call until it is 0. Fails with APPROVALS_NEEDED while others must follow.
+     */
+    public CompletableFuture<Integer> discard(OutboxRequest.Discard request, Duration timeout) {
+        return endSessions(request.encode(), 0, context.deadline(timeout));
     }
 
     /** If the group no longer accepts {@code index}, it returns a newer one, and the request is repeated with that. */

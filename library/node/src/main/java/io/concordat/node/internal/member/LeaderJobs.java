@@ -50,8 +50,7 @@ public final class LeaderJobs implements AutoCloseable {
         final Function<String, LeaderTask> tasks;
         final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
-        /** The tasks of a type show only when they are made whether they need honest members. */
-        volatile TaskTerms terms;
+        final TaskTerms terms;
 
         /**
          * By the names of their groups. The job of a removed group stays until its task has returned, so that a close
@@ -87,7 +86,7 @@ public final class LeaderJobs implements AutoCloseable {
     }
 
     AutoCloseable ofGroup(int number, LeaderTask task) {
-        TaskTerms terms = new TaskTerms(null, task.canResume(), task.needsHonestMembers());
+        TaskTerms terms = new TaskTerms(null, task.canResume());
         return add(new Order(
                 (present, each) -> each.id() == number, present -> present.hasRemoved(number), name -> task, terms));
     }
@@ -98,7 +97,7 @@ public final class LeaderJobs implements AutoCloseable {
                 (present, each) -> present.typeOf(each).equals(Optional.of(type)),
                 present -> false,
                 tasks,
-                new TaskTerms(type, resumable, false)));
+                new TaskTerms(type, resumable)));
     }
 
     private synchronized AutoCloseable add(Order order) {
@@ -164,12 +163,7 @@ public final class LeaderJobs implements AutoCloseable {
     /** A change can be made without this member's consent. The task then fails, which the log and a metric show. */
     private LeaderTask taskOf(Order order, GroupDefinition group) {
         LeaderTask task = order.tasks.apply(group.name());
-        TaskTerms terms = order.terms;
-        if (task.needsHonestMembers()) {
-            terms = new TaskTerms(terms.type(), terms.canResume(), true);
-            order.terms = terms;
-        }
-        refuse(terms.violation(configuration.get(), List.of(group.name())));
+        refuse(order.terms.violation(configuration.get(), List.of(group.name())));
         return task;
     }
 

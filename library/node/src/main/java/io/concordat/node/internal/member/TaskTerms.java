@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type of the groups, or null for the task of a single group
  */
-record TaskTerms(@Nullable String type, boolean canResume, boolean needsHonestMembers) {
+record TaskTerms(@Nullable String type, boolean canResume) {
     /**
      * Why the task cannot run in {@code groups}, which are all that it has in {@code configuration}; null if it can.
      */
@@ -21,12 +21,6 @@ record TaskTerms(@Nullable String type, boolean canResume, boolean needsHonestMe
             return null;
         }
         String subject = type == null ? "the group '" + groups.get(0) + "'" : "the type '" + type + "'";
-        if (needsHonestMembers && configuration.roster().byzantine()) {
-            return Advice.with(
-                    "under PBFT, one Byzantine member could falsify the work of the leader's task of " + subject,
-                    "Call trustingMembers() on its OutboxRelay, or use OutboxRelay.startForParty: see"
-                            + " docs/use/ids-and-outbox.md.");
-        }
         if (canResume) {
             return null;
         }

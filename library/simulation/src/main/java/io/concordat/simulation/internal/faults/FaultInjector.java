@@ -255,7 +255,33 @@ public final class FaultInjector {
         context.later(1_000, 8_000, () -> clock.slew(0));
     }
 
+    /**
+     * One clock is ahead by less than the pause of another member, whose late answers seem to confirm it. A third one
+     * stays silent for longer, as one that is down.
+     */
+    private void hideWrongClock(SimulatedNode wrong) {
+        long ahead = random.between(13_000, 16_000);
+        cluster.clocks.jump(wrong.number, wrong.clock, ahead);
+        List<SimulatedNode> others = cluster.nodes.stream()
+                .filter(node -> node.number != wrong.number)
+                .toList();
+        context.later(1_500, 2_500, () -> {
+            for (int i = 0; i < Math.min(2, others.size()); i++) {
+                context.count(FaultKind.PAUSE, others.get(i));
+                others.get(i).incarnation().freezeUntil(cluster.time.now() + (ahead + 1_000 + 3_000L * i) * MILLI);
+            }
+        });
+    }
+
     private void jumpClock(SimulatedNode node) {
+        if (cluster.clocks.wrong().isEmpty()
+                && kinds.contains(FaultKind.PAUSE)
+                && cluster.first().revision() >= Revisions.CLUSTER_CLOCK
+                && cluster.time.now() + 24_000 * MILLI < cluster.plan.nanos
+                && random.chance(0.1)) {
+            hideWrongClock(node);
+            return;
+        }
         long day = 24 * 3_600_000;
         cluster.clocks.jump(node.number, node.clock, random.between(-day, day));
         if (cluster.first().revision() < Revisions.CLUSTER_CLOCK

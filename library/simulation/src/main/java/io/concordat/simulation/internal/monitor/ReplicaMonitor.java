@@ -5,6 +5,7 @@ import io.concordat.api.Query;
 import io.concordat.batch.Batch;
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
+import io.concordat.batch.internal.RunNotice;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
@@ -492,7 +493,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
                             node,
                             index,
                             bundle,
-                            bundle.isChange()
+                            bundle.isChange() || RunNotice.is(bundle)
                                     ? epoch(epoch).changers()
                                     : epoch(epoch).clients()));
             if (replication().logsPrecedeCommitment()) {

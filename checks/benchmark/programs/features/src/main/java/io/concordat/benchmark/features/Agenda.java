@@ -12,7 +12,7 @@ import io.concordat.records.RecordMachine;
 import java.time.Duration;
 import java.util.List;
 
-/** Indexes and timers. They have a machine of their own, because release 0.14 cannot load it. */
+/** Indexes and timers. */
 public final class Agenda extends RecordMachine<Agenda.Request> {
     public sealed interface Request {}
 

@@ -4,7 +4,6 @@ import io.concordat.api.Codec;
 import io.concordat.api.Command;
 import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
-import io.concordat.api.OutboxRelay;
 import io.concordat.api.Query;
 import io.concordat.api.StateMap;
 import io.concordat.api.StateOutbox;
@@ -28,8 +27,6 @@ public final class Catalog extends RecordMachine<Catalog.Request> {
 
     public record PutAndSend(Item item) implements Request, Command.Returning<Long> {}
 
-    public record Sent(long through) implements Request, Command.Returning<Void> {}
-
     public record Get(String key) implements Request, Query.Returning<Optional<Item>> {}
 
     public record Scan(String after, int rows) implements Request, Query.Returning<List<Item>> {}
@@ -37,7 +34,6 @@ public final class Catalog extends RecordMachine<Catalog.Request> {
     static final String GROUP = "catalog";
     static final Codec<Item> ITEMS = RecordCodec.of(Item.class);
     static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
-    static final OutboxRelay<Request, Object, Item> RELAY = OutboxRelay.of(CODEC, "notices", ITEMS, Sent::new);
 
     public Catalog() {
         super(CODEC);
@@ -56,7 +52,6 @@ public final class Catalog extends RecordMachine<Catalog.Request> {
             put(items, put.item());
             return outbox.add(put.item(), context);
         });
-        on.voidCommand(Sent.class, (sent, context) -> outbox.sent(sent.through(), context));
         on.query(Get.class, (get, context) -> Optional.ofNullable(items.get(get.key())));
         on.query(
                 Scan.class,

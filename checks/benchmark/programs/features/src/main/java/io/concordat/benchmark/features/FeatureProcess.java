@@ -25,7 +25,7 @@ import org.HdrHistogram.Histogram;
  * MEDIAN-MICROS CPU-NANOS BYTES}, or {@code missing}. Another input replaces the cluster.
  */
 public final class FeatureProcess {
-    private static final List<String> OF_AGENDA = List.of("index", "index-scan", "timers");
+    private static final List<String> OF_RELAY = List.of("outbox", "idle-outbox");
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final long NANOS_PER_TICK = 10_000_000;
 
@@ -53,7 +53,7 @@ public final class FeatureProcess {
                 answers.println("ready");
                 for (line = orders.readLine(); line != null && line.contains(" "); line = orders.readLine()) {
                     String[] order = line.split(" ", -1);
-                    boolean missing = OF_AGENDA.contains(order[0]) && !Members.HAS_AGENDA;
+                    boolean missing = OF_RELAY.contains(order[0]) && !Members.HAS_RELAY;
                     answers.println(missing ? "missing" : turn(loads, order, compilers));
                 }
             }

@@ -2,6 +2,7 @@ package io.concordat.benchmark.features;
 
 import io.concordat.api.Group;
 import io.concordat.api.Node;
+import io.concordat.api.OutboxRelay;
 import io.concordat.api.TypedChanges;
 import io.concordat.api.TypedGroup;
 import io.concordat.benchmark.features.Catalog.Item;
@@ -63,10 +64,7 @@ final class Loads {
                 .toList();
         new TypedGroup<>(group("embedded", Catalog.GROUP), Catalog.CODEC)
                 .submitAll(items.stream().map(Catalog.Put::new).toList());
-        if (Members.HAS_AGENDA) {
-            agenda("embedded")
-                    .submitAll(items.stream().map(Agenda.PutIndexed::new).toList());
-        }
+        agenda("embedded").submitAll(items.stream().map(Agenda.PutIndexed::new).toList());
         members.client(0)
                 .limits()
                 .store("item-*", RateLimit.of(1_000_000, Duration.ofSeconds(1)))
@@ -208,8 +206,8 @@ final class Loads {
     /** The call is complete when the relay's receiver has its message. */
     private Callable<CompletableFuture<?>> relayed(TypedGroup<Catalog.Request, Object> catalog) throws Exception {
         for (Node node : members.all()) {
-            ofTurn.add(Catalog.RELAY.start(
-                    node, Catalog.GROUP, 500, batch -> batch.values().forEach(this::arrive)));
+            ofTurn.add(OutboxRelay.of("notices", Catalog.ITEMS)
+                    .start(node, Catalog.GROUP, 500, (origin, batch) -> batch.values().forEach(this::arrive)));
         }
         return ready(() -> send(item -> catalog.call(new Catalog.PutAndSend(item)), 1));
     }

@@ -22,14 +22,16 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Three Raft members in this process, with real ports and disks, and what an operator does with them. */
 final class Members implements AutoCloseable {
-    static final boolean HAS_AGENDA = Node.class.getResource("Timers.class") != null;
+    /** Release 0.15 has another relay. */
+    static final boolean HAS_RELAY = Node.class.getResource("internal/OutboxName.class") != null;
+
     static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final Path directory;
     private final int port = Integer.getInteger("benchmark.base-port");
     private final List<Node> nodes = new ArrayList<>();
     private final List<ConcordatClient> clients = new ArrayList<>();
-    private final List<String> groups = HAS_AGENDA ? List.of(Catalog.GROUP, Agenda.GROUP) : List.of(Catalog.GROUP);
+    private final List<String> groups = List.of(Catalog.GROUP, Agenda.GROUP);
 
     Members(Path directory) throws Exception {
         this.directory = directory;
@@ -50,7 +52,7 @@ final class Members implements AutoCloseable {
 
     private static Node start(Path home) throws Exception {
         NodeBuilder member = Concordat.node(home).host(Catalog.GROUP, Catalog::new);
-        return (HAS_AGENDA ? member.host(Agenda.GROUP, Agenda::new) : member).start();
+        return member.host(Agenda.GROUP, Agenda::new).start();
     }
 
     static void await(Callable<Boolean> condition) throws Exception {

@@ -28,8 +28,6 @@ public class Accounts extends RecordMachine<Accounts.Request> {
 
     public record Book(Transfer transfer, boolean expiring) implements Request, Command.Returning<Long> {}
 
-    public record Sent(long through) implements Request, Command.Returning<Void> {}
-
     public record OpenAccounts(int first) implements Request, Command.Returning<Void> {}
 
     public record AddOldIds(int first) implements Request, Command.Returning<String> {}
@@ -52,7 +50,7 @@ public class Accounts extends RecordMachine<Accounts.Request> {
     private static final Codec<Account> ACCOUNTS = RecordCodec.of(Account.class);
 
     static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
-    static final OutboxRelay<Request, Object, Transfer> RELAY = OutboxRelay.of(CODEC, OUTBOX, TRANSFERS, Sent::new);
+    static final OutboxRelay<Transfer> RELAY = OutboxRelay.of(OUTBOX, TRANSFERS);
 
     Accounts() {
         super(CODEC);
@@ -75,7 +73,6 @@ public class Accounts extends RecordMachine<Accounts.Request> {
                 return outbox.add(transfer, context);
             });
         });
-        on.voidCommand(Sent.class, (sent, context) -> outbox.sent(sent.through(), context));
         on.voidCommand(OpenAccounts.class, (page, context) -> {
             for (int number = page.first(); number < page.first() + PAGE; number++) {
                 accounts.put(name(number), new Account(0, noise(number)));

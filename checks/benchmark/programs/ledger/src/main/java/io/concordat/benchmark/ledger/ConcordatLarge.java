@@ -61,7 +61,7 @@ public final class ConcordatLarge implements LargeLoad.Member {
                 fill(accountsOf(node), 0);
             }
             Inbox inbox = new Inbox(home.resolveSibling("inbox"));
-            var unused = Accounts.RELAY.start(node, GROUP, MESSAGES_PER_DELIVERY, inbox::receive);
+            var unused = Accounts.RELAY.start(node, GROUP, MESSAGES_PER_DELIVERY, (origin, all) -> inbox.receive(all));
             return new ConcordatLarge(node, inbox, oldIds);
         });
     }

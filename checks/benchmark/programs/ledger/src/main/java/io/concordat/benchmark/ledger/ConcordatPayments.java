@@ -34,8 +34,7 @@ public final class ConcordatPayments implements Bank {
             Inbox inbox = new Inbox(Path.of(arguments[0]).resolveSibling("inbox"));
             // Only PBFT's members get a directory and no peers. An older release runs Raft, and may lack this call.
             boolean pbft = arguments.length == 1;
-            var relay = pbft ? Payments.RELAY.trustingMembers() : Payments.RELAY;
-            var unused = relay.start(node, GROUP, MESSAGES_PER_DELIVERY, inbox::receive);
+            var unused = Payments.RELAY.start(node, GROUP, MESSAGES_PER_DELIVERY, (origin, all) -> inbox.receive(all));
             return new ConcordatPayments(node, inbox);
         });
     }

@@ -25,8 +25,6 @@ public final class Payments extends RecordMachine<Payments.Request> {
 
     public record Book(Transfer transfer) implements Request, Command.Returning<Long> {}
 
-    public record Sent(long through) implements Request, Command.Returning<Void> {}
-
     public record OpenAccounts(int first) implements Request, Command.Returning<Void> {}
 
     public record AllSent() implements Request, Query.Returning<Boolean> {}
@@ -43,7 +41,7 @@ public final class Payments extends RecordMachine<Payments.Request> {
     private static final Codec<Transfer> TRANSFERS = RecordCodec.of(Transfer.class);
 
     static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
-    static final OutboxRelay<Request, Object, Transfer> RELAY = OutboxRelay.of(CODEC, OUTBOX, TRANSFERS, Sent::new);
+    static final OutboxRelay<Transfer> RELAY = OutboxRelay.of(OUTBOX, TRANSFERS);
 
     Payments() {
         super(CODEC);
@@ -54,7 +52,7 @@ public final class Payments extends RecordMachine<Payments.Request> {
         var ids = new StateRequests<>(state, "ids", this, Duration.ofHours(24)).forCommand(Book.class);
         var balances = new StateMap<>(state, "balances", RecordCodec.of(Long.class));
         var trail = StateMap.sorted(state, "trail", KeyCodec.LONG, TRANSFERS);
-        var outbox = new StateOutbox<>(state, OUTBOX, TRANSFERS);
+        var outbox = new StateOutbox<>(state, OUTBOX, TRANSFERS).trustingMembers();
 
         on.command(Book.class, (book, context) -> {
             Transfer transfer = book.transfer();
@@ -66,7 +64,6 @@ public final class Payments extends RecordMachine<Payments.Request> {
                 return number;
             });
         });
-        on.voidCommand(Sent.class, (sent, context) -> outbox.sent(sent.through(), context));
         on.voidCommand(
                 OpenAccounts.class,
                 (page, context) -> accounts(page.first()).forEach(account -> add(balances, account, 0)));
