@@ -101,7 +101,7 @@ class PartsInClusterTest {
             @Override
             public void changedWithoutCommand(long index) {}
         });
-        
+
         Orders.RELAY.start(cluster.node(1), name, (origin, number, message) -> received.add(number));
         Place order = new Place("a", 1);
         Several partlyNew = new Several(List.of("a", "b", "a"));

@@ -177,7 +177,7 @@ public final class Applier {
         this.standing = health.standing;
         this.divergence = new DivergenceWatch(
                 name, epoch.self(), epoch.history().roster(), epoch.everyMember(), health.conditions);
-        
+
         this.listeners = new ListenerConfirmation(epoch.group().changes(), loops, parts.peers, divergence);
         calls.onFailedWrite(() -> listeners.callFailed(applied() + 1));
         this.relays =
