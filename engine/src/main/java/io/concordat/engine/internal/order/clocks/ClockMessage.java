@@ -12,7 +12,7 @@ import io.concordat.transport.Transport.Lane;
  * the wall clock counts, about which a node can lie anyway.
  */
 public sealed interface ClockMessage extends Message {
-    /** No cluster has this group, so the frames reach no group, and release 0.14 ignores them. */
+    /** No cluster has this group, so the frames reach no group. */
     int GROUP = Integer.MAX_VALUE - 1;
 
     /** @param askedAt the sender's monotonic clock in milliseconds, which the answer repeats */
