@@ -3,7 +3,9 @@ package io.concordat.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordat.change.Configuration;
 import io.concordat.change.EnrolledClient;
+import io.concordat.change.internal.KeyEndings;
 import io.concordat.change.internal.parts.Revisions;
 import io.concordat.change.internal.parts.Threshold;
 import io.concordat.client.internal.change.ChangeRequests;
@@ -37,11 +39,11 @@ class SlowVotersTest {
         nodes.handOver(next -> next.withRevision(Revisions.NEWEST)
                 .withClients(List.of(next.clients().get(0), other))
                 .withSetting(Threshold.KEY, "2"));
-        nodes.pending = nodes.present
+        Configuration rekeyed = nodes.present
                 .next()
                 .withMember(ChangingNodes.member(4, true)
-                        .withKey(ChangingNodes.member(54, true).key()))
-                .after(nodes.present);
+                        .withKey(ChangingNodes.member(54, true).key()));
+        nodes.pending = KeyEndings.recorded(nodes.present, rekeyed).after(nodes.present);
         nodes.approvals.put(other.key(), nodes.pending.digest());
         changes = ChangeRequests.through(nodes.client());
     }
