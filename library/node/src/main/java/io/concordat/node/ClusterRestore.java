@@ -266,9 +266,27 @@ public final class ClusterRestore {
                         return MemberKeys.of(last, old).flatMap(last::rights);
                     });
             keyed = MemberKeys.enrolled(keyed, member, key);
-            keyed = rights.isPresent() ? keyed.withRights(key, rights.get()) : keyed;
+            if (rights.isPresent()) {
+                keyed = keyed.withRights(key, rights.get());
+            } else if (mayHaveBeenRestricted(member.node(), saved, newest)) {
+                keyed = keyed.withRights(key, List.of());
+            }
         }
         return keyed;
+    }
+
+    /** For the new member {@code node}, if it has no predecessor, or the key of that is not known. */
+    private static boolean mayHaveBeenRestricted(int node, Configuration saved, Configuration newest) {
+        List<ClusterMember> voters = saved.roster().voters();
+        List<ClusterMember> models = node <= voters.size() ? List.of(voters.get(node - 1)) : voters;
+        return models.stream().anyMatch(old -> {
+            Configuration last = MemberKeys.of(newest, old).isPresent() ? newest : saved;
+            return MemberKeys.of(last, old)
+                    .map(key -> last.rights(key).isPresent())
+                    .orElseGet(() -> newest.clients().stream()
+                            .anyMatch(client -> client.name().isEmpty()
+                                    && newest.rights(client.key()).isPresent()));
+        });
     }
 
     private static FrameLimits frames(Configuration of) {

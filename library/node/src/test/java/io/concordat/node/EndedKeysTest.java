@@ -210,6 +210,36 @@ class EndedKeysTest {
     }
 
     @Test
+    void aRestoreLiftsNoRestrictionOfAMember() throws Exception {
+        Path backup = home.resolve("backup");
+        try (PortCluster cluster = cluster("raft", 1)) {
+            cluster.startAll();
+            cluster.admin.setRights(keyIn(cluster.home(1)).toHex(), READING);
+            cluster.admin.backup(backup);
+        }
+
+        Configuration grown = restored(ClusterRestore.from(backup).nodes(3), "grown");
+        assertThat(grown.roster().members().stream().map(member -> rightsOf(member, grown)))
+                .containsExactly(Optional.of(READING), Optional.of(List.of()), Optional.of(List.of()));
+    }
+
+    @Test
+    void aRestoreGivesNoRightsToAMemberWhoseOldKeyIsUnknownAndMayHaveBeenRestricted() throws Exception {
+        Path backup = home.resolve("backup");
+        try (PortCluster cluster = cluster("raft", 1)) {
+            forgetNames(cluster, 1);
+            cluster.startAll();
+            try (ConcordatAdmin ops = elsewhere(cluster.directory)) {
+                ops.setRights(keyIn(cluster.home(1)).toHex(), READING);
+                ops.backup(backup);
+            }
+        }
+
+        Configuration again = restored(ClusterRestore.from(backup), "again");
+        assertThat(rightsOf(again.roster().members().get(0), again)).contains(List.of());
+    }
+
+    @Test
     void aRecoveryFollowsRevocationsThatOnlyTheDirectoryOfTheClusterHas() throws Exception {
         EnrolledClient shop = client("shop");
         try (PortCluster cluster = cluster("raft", 3)) {

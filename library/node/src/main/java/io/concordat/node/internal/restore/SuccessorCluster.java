@@ -184,8 +184,9 @@ public final class SuccessorCluster {
         if (!added.isEmpty()
                 && old.clients().stream()
                         .anyMatch(client -> old.rights(client.key()).isPresent())) {
-            warnings.accept("Applications should keep their old keys, because these keys in new client.toml files are"
-                    + " unrestricted: " + String.join(", ", ConfigurationFacts.names(added)) + ".");
+            warnings.accept(
+                    "Give applications keys with their own rights, because these keys in new client.toml files are"
+                            + " unrestricted: " + String.join(", ", ConfigurationFacts.names(added)) + ".");
         }
     }
 
