@@ -19,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unlike TigerBeetle's primary, a leader never waits for the clocks to agree, because most groups read no date.
  * Under Raft it continues from the last date on which a majority has agreed, and without one it has no date. A date
- * that is carried forward is only as good as the monotonic clock, which NTP slews and a suspension stops. So it counts
- * only while some voter's clock shows it, and no voter carries another date that a clock shows too. The voters that a
- * leader hears include one with a right clock, so that never rules out a right date for long.
+ * that is carried forward is only as good as the monotonic clock, which NTP slews and a suspension stops. A wall clock
+ * drifts together with it, so that is no check. Therefore such a date counts only while:
+ *
+ * <ul>
+ *   <li>some voter's clock shows it. The voters that a leader hears include one with a right clock;
+ *   <li>another host has confirmed it lately, by its clock or by its own carried date;
+ *   <li>no two such dates have differed since a majority last agreed. Nobody can tell which is right, so the dispute
+ *       lasts, and spreads to a voter that has restarted.
+ * </ul>
  */
 public final class ClusterClock {
     private static final long UNKNOWN = Long.MIN_VALUE;
@@ -29,6 +35,8 @@ public final class ClusterClock {
     private static final long READING_LIFE = 10_000;
 
     private static final long JUMP = 1_000;
+    /** In this time, the fastest slewing moves a carried date by as much as agreeing clocks may differ. */
+    private static final long LONGEST_UNCONFIRMED = 60_000;
 
     private final int self;
     private final Clock clock;
@@ -37,6 +45,10 @@ public final class ClusterClock {
 
     private volatile Runnable askPeers = () -> {};
     private volatile long agreed = UNKNOWN;
+    /** When another host has last confirmed {@link #agreed}. */
+    private volatile long confirmedAt;
+
+    private volatile boolean disputed;
     private volatile long logged = BatchDate.NONE;
     private volatile long lastOwn;
     private long forgotAt; // under this
@@ -86,10 +98,17 @@ public final class ClusterClock {
         return BatchDate.nearest(clock.wallMillis()) - now();
     }
 
-    /** The last agreed date, carried forward; {@link BatchDate#NONE} if there has been none. */
+    /** The last agreed date, carried forward, for the peers; {@link BatchDate#NONE} if that does not count. */
     public long agreedMillis() {
         long offset = agreed;
-        return offset == UNKNOWN ? BatchDate.NONE : BatchDate.nearest(now() + offset);
+        if (disputed) {
+            return Reading.DISPUTED;
+        }
+        return offset == UNKNOWN || !isConfirmedLately() ? BatchDate.NONE : BatchDate.nearest(now() + offset);
+    }
+
+    private boolean isConfirmedLately() {
+        return now() - confirmedAt <= LONGEST_UNCONFIRMED;
     }
 
     /**
@@ -122,10 +141,13 @@ public final class ClusterClock {
         VoterClocks clocks = clocksOf(voters, own);
         if (clocks.suffice(faults) && clocks.majorityAgrees()) {
             agreed = clocks.median();
+            confirmedAt = now;
+            disputed = false;
         } else if (clocks.suffice(faults) && faults == FaultModel.CRASH) {
             takeWord(voters, clocks);
+            compareWithPeers(voters, clocks);
         }
-        Basis basis = basis(voters, clocks, faults, agreed);
+        Basis basis = basis(clocks, faults, agreed);
         boolean trusted = basis == Basis.AGREEING_MAJORITY || basis == Basis.LAST_AGREED_DATE;
         return new Standing(basis, trusted ? agreed - own : 0);
     }
@@ -143,10 +165,24 @@ public final class ClusterClock {
         }
     }
 
+    private void compareWithPeers(List<Integer> voters, VoterClocks clocks) {
+        disputed |= readingsOf(voters).anyMatch(Reading::disputes);
+        if (agreed != UNKNOWN) {
+            Offsets date = Offsets.exactly(agreed);
+            disputed |= isCredible(date, clocks) && wordsOf(voters, clocks).anyMatch(date::differsFrom);
+            if (readingsOf(voters).anyMatch(reading -> reading.confirms(date))) {
+                confirmedAt = now();
+            }
+        }
+    }
+
+    private Stream<Reading> readingsOf(List<Integer> voters) {
+        return voters.stream().flatMap(node -> Stream.ofNullable(readings.get(node)));
+    }
+
     /** The dates that other voters call agreed, as far as they are credible. */
     private Stream<Offsets> wordsOf(List<Integer> voters, VoterClocks clocks) {
-        return voters.stream()
-                .flatMap(node -> Stream.ofNullable(readings.get(node)))
+        return readingsOf(voters)
                 .flatMap(reading -> Stream.ofNullable(reading.word()))
                 .filter(word -> isCredible(word, clocks));
     }
@@ -187,7 +223,7 @@ public final class ClusterClock {
         }
         long carried = agreed;
         VoterClocks clocks = clocksOf(voters, own);
-        Basis basis = basis(voters, clocks, faults, carried);
+        Basis basis = basis(clocks, faults, carried);
         if (basis == Basis.TOO_FEW_CLOCKS) {
             return null;
         } else if (basis == Basis.NO_DATE) {
@@ -235,7 +271,7 @@ public final class ClusterClock {
         return new VoterClocks(heard, voters.size(), own, carried == UNKNOWN ? own : carried);
     }
 
-    private Basis basis(List<Integer> voters, VoterClocks clocks, FaultModel faults, long carried) {
+    private Basis basis(VoterClocks clocks, FaultModel faults, long carried) {
         if (!clocks.suffice(faults)) {
             return Basis.TOO_FEW_CLOCKS;
         } else if (clocks.majorityAgrees()) {
@@ -244,10 +280,7 @@ public final class ClusterClock {
             // Backups could not check a date that the primary has carried forward.
             return Basis.DIFFERING_CLOCKS;
         }
-        Offsets date = Offsets.exactly(carried);
-        return carried != UNKNOWN
-                        && isCredible(date, clocks)
-                        && wordsOf(voters, clocks).noneMatch(date::differsFrom)
+        return carried != UNKNOWN && !disputed && isConfirmedLately() && isCredible(Offsets.exactly(carried), clocks)
                 ? Basis.LAST_AGREED_DATE
                 : Basis.NO_DATE;
     }

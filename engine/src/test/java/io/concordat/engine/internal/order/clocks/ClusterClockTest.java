@@ -272,6 +272,47 @@ class ClusterClockTest {
     }
 
     @Test
+    void aDisputeOutlastsTheRestartOfTheVoterThatRaisedIt() {
+        hear(2, 0);
+        clock.review(THREE, CRASH);
+        // Both clocks of this node run fast.
+        for (int second = 0; second < 100; second++) {
+            pass(1_000);
+            monotonic += 83;
+            ownError += 83;
+            clock.answered(2, monotonic, right, right);
+            clock.review(THREE, CRASH);
+            Dates dates = clock.dates(THREE, CRASH);
+            assertThat(dates == null ? 0 : dates.present() - right).isBetween(0L, 5_000L);
+        }
+
+        hear(2, 0);
+        assertThat(clock.review(THREE, CRASH).basis()).isEqualTo(Basis.NO_DATE);
+        long word = clock.agreedMillis();
+        long wrong = right + ownError;
+        restartWith(0);
+        clock.answered(2, monotonic, wrong, word);
+        assertThat(clock.review(THREE, CRASH).basis()).isEqualTo(Basis.NO_DATE);
+
+        hear(3, 0);
+        assertThat(raftError()).isZero();
+    }
+
+    @Test
+    void aDateThatNoOtherHostHasConfirmedForAMinuteWaitsForOne() {
+        hear(2, 0);
+        clock.review(THREE, CRASH);
+        pass(61_000);
+
+        hear(2, -HOUR);
+        assertThat(clock.review(THREE, CRASH).basis()).isEqualTo(Basis.NO_DATE);
+        assertThat(clock.agreedMillis()).isEqualTo(BatchDate.NONE);
+
+        clock.answered(2, monotonic, right - HOUR, right);
+        assertThat(clock.review(THREE, CRASH).basis()).isEqualTo(Basis.LAST_AGREED_DATE);
+    }
+
+    @Test
     void aClockThatKeepsJumpingNeitherStopsProposalsNorMisdatesThem() {
         ownError += HOUR;
         clock.review(THREE, CRASH);
