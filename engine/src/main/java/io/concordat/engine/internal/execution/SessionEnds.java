@@ -26,6 +26,9 @@ final class SessionEnds {
                             .getMethod("sessionEnded", Bytes.class, Expiry.class)
                             .getDeclaringClass()
                     == StateMachine.class;
+        } catch (LinkageError e) {
+            // Another public method names a class that is absent, as that of an optional library.
+            return false;
         } catch (NoSuchMethodException e) {
             throw new IllegalStateException("every machine has this method", e);
         }

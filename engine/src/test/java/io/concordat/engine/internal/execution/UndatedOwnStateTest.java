@@ -136,6 +136,23 @@ class UndatedOwnStateTest {
     }
 
     @Test
+    void aStructureThatIsTooLargeToCopyIsNotCalled() {
+        begin(() -> new Structured() {
+            @Override
+            public Frozen freeze() {
+                return out -> {
+                    while (true) {
+                        out.write(new byte[1 << 16]);
+                    }
+                };
+            }
+        });
+
+        assertThat(run(0, "date")).isEqualTo("NO_DATE");
+        assertThat(run(7, "one")).isEqualTo("one ");
+    }
+
+    @Test
     void expireAndSessionEndedWaitForADateAcrossARestart() {
         begin(Structured::new);
         run(0, "set");
