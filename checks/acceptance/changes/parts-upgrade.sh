@@ -25,7 +25,9 @@ mkdir "$WORK/old"
 sed -e '/outbox.trustingMembers/d' -e '/OutboxRelay.of("notices"/d' \
   -e 's/OutboxRelay.of("out".*/OutboxRelay.of(CODEC, "out", Codec.UTF8, Sent::new).trustingMembers();/' \
   -e 's/relay.startForParty(shop, PARTY,/OutboxRelay.startForParty(shop, new Notices(), Seen::new,/' \
-  -e 's/receiver::receive/batch -> receiver.receive("", batch)/' "$sources/UpgradedShop.java" > "$WORK/old/UpgradedShop.java"
+  -e 's,100\, receiver::receive,100\, batch -> receiver.receive("shop/out"\, batch),' \
+  -e 's,receiver::receive,batch -> receiver.receive("shop/notices/office"\, batch),' \
+  "$sources/UpgradedShop.java" > "$WORK/old/UpgradedShop.java"
 javac -proc:none -cp "$libraries" -d "$WORK/old" "$WORK/old/UpgradedShop.java" "$sources/FileReceiver.java" >&2 || exit 1
 OLD=("-Djava.io.tmpdir=$WORK" -cp "$libraries:$WORK/old" "${DRIVER[2]}")
 
@@ -77,8 +79,8 @@ for protocol in ${PROTOCOLS:-raft pbft}; do
   expect "$protocol: each order has both messages, its notice and its entry in the index" soon is_settled
   expect "$protocol: no acknowledged order is lost" test -z "$(comm -23 <(acknowledged) <(kept out ordered))"
   expect "$protocol: no message is repeated" test -z "$(kept out ordered | uniq -d)"
-  expect "$protocol: messages with and without an origin have arrived" \
-    test "$(grep -c '^,' "$SHARED/out")" -gt 0 -a "$(grep -vc '^,' "$SHARED/notices")" -gt 0
+  expect "$protocol: messages of both revisions have arrived" \
+    test "$(grep -c '^shop/' "$SHARED/out")" -gt 0 -a "$(grep -vc '^shop/' "$SHARED/notices")" -gt 0
   expect "$protocol: no command has failed in the machine" test -z "$(grep -l 'Correct the state machine' "$STATE/$protocol"-*.log)"
   expect "$protocol: the states are equal" soon equal_states
   orders=$((orders + $(acknowledged | wc -l)))

@@ -73,7 +73,8 @@ final class PartyRun<M> {
     /** Delivers the oldest messages and removes them. Returns false if there were none. */
     boolean relayPage(RelayBatches.Target<M> receiver) throws InterruptedException, ExecutionException {
         try (var acknowledgements = new RelayAcknowledgements(this::acknowledge)) {
-            var batches = new RelayBatches<>(name, MessageQueue.PAGE_MESSAGES, receiver, acknowledgements);
+            var batches =
+                    new RelayBatches<>(group.name(), name, MessageQueue.PAGE_MESSAGES, receiver, acknowledgements);
             if (byEngine) {
                 OutboxPage page = pageOfEngine();
                 if (page != null) {

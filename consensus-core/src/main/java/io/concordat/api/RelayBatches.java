@@ -16,13 +16,14 @@ import java.util.concurrent.ExecutionException;
 
 /** Hands messages to a relay's receiver in batches, and acknowledges those it took. Confined to the relay's thread. */
 final class RelayBatches<M> {
+    private final String group;
     private final OutboxName name;
     private final int most;
     private final Target<M> receiver;
     private final RelayAcknowledgements acknowledgements;
     private final List<Message<M>> batch = new ArrayList<>();
     private Bytes history = Bytes.EMPTY;
-    private String origin = "";
+    private String origin;
     private Duration waited = Duration.ZERO;
 
     /** The program's receiver. Naming its public type here would put all files of the relays into one cycle. */
@@ -32,8 +33,10 @@ final class RelayBatches<M> {
 
     private record Message<M>(long number, M value, int bytes) {}
 
-    RelayBatches(OutboxName name, int most, Target<M> receiver, RelayAcknowledgements acknowledgements) {
+    RelayBatches(String group, OutboxName name, int most, Target<M> receiver, RelayAcknowledgements acknowledgements) {
+        this.group = group;
         this.name = name;
+        this.origin = name.origin(group, history);
         this.most = most;
         this.receiver = receiver;
         this.acknowledgements = acknowledgements;
@@ -42,7 +45,7 @@ final class RelayBatches<M> {
     void deliver(OutboxPage page, CheckedCodec<M> codec) throws InterruptedException, ExecutionException {
         if (!page.messages().isEmpty() && !page.history().equals(history)) {
             history = page.history();
-            origin = name.origin(history);
+            origin = name.origin(group, history);
         }
         try {
             for (ByteReader in = new ByteReader(page.messages()); in.remaining() > 0; ) {

@@ -33,9 +33,9 @@ public record OutboxName(String outbox, @Nullable String party) {
      * What a receiver gets as the origin of the messages that {@code history} has numbered in this queue. Receivers
      * store it, so no release may change it.
      */
-    public String origin(Bytes history) {
+    public String origin(String group, Bytes history) {
         if (history.isEmpty()) {
-            return "";
+            return group + "/" + outbox + (party == null ? "" : "/" + party);
         }
         Bytes digest = Hash.of(history, encode(new ByteWriter(64)).toBytes()).bytes();
         return new UUID(digest.u64(0), digest.u64(Long.BYTES)).toString();

@@ -115,9 +115,12 @@ final class BundleExecution {
         if (!repeated && proved < sessions.leastIndex()) {
             return ended(bundle, 0, index);
         }
-        if (user.isForOutbox(whose) && !repeated) {
+        if (user.isForOutbox(whose) && repeated) {
+            // Its first result is not stored, and 0 would mean that nothing is left. So the client sends a new one.
+            return ended(bundle, 0, index);
+        } else if (user.isForOutbox(whose)) {
             sessions.neverAgain(once, proved);
-            return discard(bundle, whose, index);
+            return discard(bundle, whose);
         }
         List<Session> found = repeated ? List.of() : sessions.of(whose, MAX_ENDED);
         if (!found.stream().allMatch(session -> endable.include(session, bundle.clientKey()))) {
@@ -142,17 +145,9 @@ final class BundleExecution {
         return ended(bundle, found.isEmpty() && sessions.hasEnded(whose) ? 1 : found.size(), 0);
     }
 
-    private BundleResult discard(Bundle bundle, Bytes request, long index) {
+    private BundleResult discard(Bundle bundle, Bytes request) {
         try {
-            int discarded = user.discard(bundle.clientKey(), request);
-            if (discarded > 0) {
-                LOG.info(
-                        "Audit: administrator {} has discarded {} undelivered messages of an outbox at index {}.",
-                        bundle.clientKey().toHex(),
-                        discarded,
-                        index);
-            }
-            return ended(bundle, discarded, 0);
+            return ended(bundle, user.discard(bundle.clientKey(), request), 0);
         } catch (CommandRefused refusal) {
             return BundleResult.failed(bundle, refusal.code(), String.valueOf(refusal.getMessage()));
         }

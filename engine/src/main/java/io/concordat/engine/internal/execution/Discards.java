@@ -11,6 +11,8 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
 import io.concordat.error.ErrorCode;
+import io.concordat.text.internal.Logs;
+import org.slf4j.Logger;
 
 /**
  * Discards undelivered messages once enough administrators have asked for the same. A request arrives as an END bundle,
@@ -21,6 +23,7 @@ import io.concordat.error.ErrorCode;
  * executes.
  */
 final class Discards {
+    private static final Logger LOG = Logs.of(Discards.class);
     private static final Bytes PREFIX = Bytes.wrap(new byte[] {0, 'a'});
 
     private final GroupContext context;
@@ -67,7 +70,16 @@ final class Discards {
                     given + " of " + needed + " administrators have asked to discard the messages of " + discard.name()
                             + " through " + discard.through());
         }
-        return outboxes.remove(discard.name(), discard.through(), MessageQueue.PAGE_MESSAGES);
+        int removed = outboxes.remove(discard.name(), discard.through(), MessageQueue.PAGE_MESSAGES);
+        LOG.info(
+                "Audit: administrator {} has discarded {} undelivered messages of {} in group {},"
+                        + " none above number {}.",
+                administrator.toHex(),
+                removed,
+                discard.name(),
+                context.group(),
+                discard.through());
+        return removed;
     }
 
     private int count(Bytes approval) {
