@@ -64,7 +64,7 @@ class LockClientTest {
         try (HeldLock held = locks.acquire("orders/42", ofSeconds(60))) {
             store.use(held.fence(), rows -> rows.add("paid"));
             assertThat(held.isHeld()).isTrue();
-            assertThat(held.remaining()).isBetween(Duration.ofMinutes(55), Duration.ofHours(1));
+            assertThat(held.remaining()).isBetween(Duration.ofMinutes(45), Duration.ofMinutes(50));
         }
         try (LockClient other = another(PatientLocks.OPTIONS);
                 HeldLock next = other.acquire("orders/42")) {
