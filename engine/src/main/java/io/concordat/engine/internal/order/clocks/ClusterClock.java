@@ -51,6 +51,9 @@ public final class ClusterClock {
     private volatile boolean disputed;
     private volatile long logged = BatchDate.NONE;
     private volatile long lastOwn;
+    /** The readings that were asked for until then have been widened by a jump. */
+    private volatile long widenedAt = UNKNOWN;
+
     private long forgotAt; // under this
     private long jumpedAt; // under this
     /** The sum of the jumps since {@link #forgotAt}. */
@@ -138,7 +141,7 @@ public final class ClusterClock {
         readings.values().removeIf(reading -> now - reading.answeredAt() > READING_LIFE);
         long own = own();
         forgetAfterJump(own);
-        VoterClocks clocks = clocksOf(voters, own);
+        VoterClocks clocks = clocksOf(voters, faults, own);
         if (clocks.suffice(faults) && clocks.majorityAgrees()) {
             agreed = clocks.median();
             confirmedAt = now;
@@ -211,8 +214,8 @@ public final class ClusterClock {
         return dates(
                 voters,
                 faults,
-                () -> Dates.exactly(
-                        BatchDate.nearest(now() + clocksOf(voters, own()).earliestSince(logged - now()))));
+                () -> Dates.exactly(BatchDate.nearest(
+                        now() + clocksOf(voters, faults, own()).earliestSince(logged - now()))));
     }
 
     private @Nullable Dates dates(List<Integer> voters, FaultModel faults, Supplier<@Nullable Dates> withoutDate) {
@@ -222,7 +225,7 @@ public final class ClusterClock {
             forgetAfterJump(own);
         }
         long carried = agreed;
-        VoterClocks clocks = clocksOf(voters, own);
+        VoterClocks clocks = clocksOf(voters, faults, own);
         Basis basis = basis(clocks, faults, carried);
         if (basis == Basis.TOO_FEW_CLOCKS) {
             return null;
@@ -236,7 +239,8 @@ public final class ClusterClock {
     /**
      * The monotonic clock stands still while a machine is suspended, so the readings and the agreed date are behind
      * afterwards. The only sign is a forward jump of the wall clock. A clock that keeps jumping must not keep this node
-     * from proposing, so further jumps only widen the readings.
+     * from leading under Raft, so further jumps only widen the readings. PBFT does not use those, because it takes the
+     * median even of clocks that differ, and can replace a primary that waits.
      */
     private synchronized void forgetAfterJump(long own) {
         long jump = own - lastOwn;
@@ -250,6 +254,7 @@ public final class ClusterClock {
                 askPeers.run();
             } else {
                 mayHaveLost += jump;
+                widenedAt = jumpedAt;
                 readings.replaceAll((node, reading) -> reading.afterLosing(jump));
             }
         }
@@ -257,13 +262,13 @@ public final class ClusterClock {
         lastOwn = own;
     }
 
-    private VoterClocks clocksOf(List<Integer> voters, long own) {
+    private VoterClocks clocksOf(List<Integer> voters, FaultModel faults, long own) {
         List<Offsets> heard = new ArrayList<>(voters.size());
         for (int node : voters) {
             Reading reading = readings.get(node);
             if (node == self) {
                 heard.add(Offsets.exactly(own));
-            } else if (reading != null) {
+            } else if (reading != null && (faults == FaultModel.CRASH || reading.askedAt() > widenedAt)) {
                 heard.add(reading.clock());
             }
         }

@@ -74,11 +74,15 @@ final class VoterClocks {
         return sorted[faults.oneCorrect(voters) - 1];
     }
 
-    /** The earliest clock that is not plainly before {@code past}; the earliest of all if each one is. */
+    /**
+     * The earliest clock that is not plainly before {@code past}; the earliest of all if each one is. A wide reading
+     * counts with its start, because its middle may be hours ahead.
+     */
     long earliestSince(long past) {
-        return Arrays.stream(sorted)
-                .filter(clock -> clock >= past - Offsets.AGREEMENT)
-                .findFirst()
+        return heard.stream()
+                .filter(clock -> clock.most() >= past - Offsets.AGREEMENT)
+                .mapToLong(clock -> clock.isNarrow() ? clock.guess(own) : Math.max(clock.least(), past))
+                .min()
                 .orElse(sorted[0]);
     }
 

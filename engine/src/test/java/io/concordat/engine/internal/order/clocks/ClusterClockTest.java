@@ -333,6 +333,20 @@ class ClusterClockTest {
     }
 
     @Test
+    void afterASecondJumpPbftAwaitsNewReadingsAndAGuessIsNotAhead() {
+        for (int jump = 0; jump < 2; jump++) {
+            ownError += HOUR;
+            pass(50);
+            assertThat(clock.dates(FOUR, BYZANTINE)).isNull();
+            Dates guess = clock.datesOrGuess(THREE, CRASH);
+            assertThat(guess).isEqualTo(jump == 0 ? null : Dates.exactly(right));
+            pass(50);
+            List.of(2, 3, 4).forEach(node -> hear(node, 0));
+            assertThat(clock.dates(FOUR, BYZANTINE).present()).isEqualTo(right);
+        }
+    }
+
+    @Test
     void aSlowLinkDoesNotWidenTheRangeBesideALiar() {
         hearSlowly(2, 100, 25_000);
         hear(3, -YEAR);
