@@ -20,9 +20,9 @@ public record LockOptions(
         Duration ttl, Duration renewalPeriod, int retryCount, Duration retryDelay, Duration timeout, double drift) {
     private static final Duration MIN_SESSION = Duration.ofSeconds(30);
 
-    /** A lease of 10 s. It is renewed every 2 s, so that enough is left of it when PBFT primaries stall their turns. */
+    /** A lease of 10 s. It is renewed every second, so that enough is left when PBFT primaries stall their turns. */
     public static final LockOptions DEFAULTS =
-            ofTtl(Duration.ofSeconds(10)).withRenewal(Duration.ofSeconds(2), 5, Duration.ofMillis(200));
+            ofTtl(Duration.ofSeconds(10)).withRenewal(Duration.ofSeconds(1), 5, Duration.ofMillis(200));
 
     public LockOptions {
         if (ttl.isNegative() || ttl.isZero() || renewalPeriod.isNegative() || renewalPeriod.isZero()) {
