@@ -26,7 +26,7 @@ class SeatHolds extends RecordMachine<SeatHolds.Request> {
     /** Replies with the number of its message, or with {@link #TAKEN}. */
     record Hold(String id, String seat) implements Request, Command.Returning<Long> {}
 
-    /** Removes one page of messages, and replies with them. */
+    /** Replies with the first page of messages. */
     record Unsent() implements Request, Command.Returning<Map<Long, String>> {}
 
     @Since("2")

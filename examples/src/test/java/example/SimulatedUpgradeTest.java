@@ -83,7 +83,6 @@ class SimulatedUpgradeTest {
                 int page = Math.max(1, ((Map<?, ?>) reply).size());
                 Map<Long, String> oldest = unsent.headMap(messages - unsent.size() + page, true);
                 assertThat(reply).isEqualTo(oldest);
-                oldest.clear();
             }
         }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The store under crashes, power cuts, partitions and snapshots: replies, ranges and watchers against a reference. */
 @Tag("seeds")
 class SimulatedStoreTest {
-    private static final int SEEDS = Boolean.getBoolean("concordat.nightly") ? 200 : 2;
+    private static final int SEEDS = Boolean.getBoolean("concordat.nightly") ? 200 : 3;
 
     /** One seed. */
     private static final class Run implements Workload.Model {
