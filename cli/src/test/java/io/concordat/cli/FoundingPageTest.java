@@ -112,11 +112,13 @@ class FoundingPageTest {
         follow("concordat prepare b/new --client --name b.shop > other.txt");
         follow("concordat client rotate-key a.shop --line other.txt --cluster a/admin # exits with 2");
         follow("concordat counter add x --cluster d/new-shop # exits with 8");
-        assertThat(Files.readAllLines(home.resolve("d/notices.txt")))
+        List<String> notices = Files.readAllLines(home.resolve("d/notices.txt"));
+        String origin = notices.get(0).substring(notices.get(0).lastIndexOf(' '));
+        assertThat(notices)
                 .containsExactly(
-                        "1 Notice[what=offered, number=1, from=a, to=d]",
-                        "2 Notice[what=accepted, number=1, from=a, to=d]",
-                        "3 Notice[what=offered, number=2, from=d, to=a]");
+                        "1 Notice[what=offered, number=1, from=a, to=d]" + origin,
+                        "2 Notice[what=accepted, number=1, from=a, to=d]" + origin,
+                        "3 Notice[what=offered, number=2, from=d, to=a]" + origin);
     }
 
     private void follow(String line) throws Exception {

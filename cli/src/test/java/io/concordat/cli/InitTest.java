@@ -51,7 +51,10 @@ class InitTest {
         for (String file : new String[] {"cluster.toml", "client.toml", "admin.toml", "node-1/node.toml"}) {
             text.append(Files.readString(dir.resolve(file)));
         }
-        return text.toString().replaceAll("(?m)^((id|clients|admins|public-key|key) *=.*|[A-Za-z0-9+/=]{40,})$", "");
+        // Names stand in the order of their keys.
+        return text.toString()
+                .replaceAll("@node-\\d", "@node")
+                .replaceAll("(?m)^((id|clients|admins|public-key|key) *=.*|[A-Za-z0-9+/=]{40,})$", "");
     }
 
     @Test
