@@ -2,7 +2,7 @@
 # Shows: a full heap state of release 0.10 moves to disk through a kill of the leader, with its request ids and its outbox, and a backup from the middle of the move restores; needs the git history or `RELEASE_HOME`
 # Scale: 1
 #
-# The Payments of release 0.10 runs unchanged as three Raft processes. The receiver starts only after the backup, so all
+# The machine Payments of release 0.10 runs as three Raft processes. The receiver starts only after the backup, so all
 # notices still wait when the move begins. RELEASE_HOME names a checkout of that release. SCALE has no effect.
 #   [RELEASE_HOME=DIR] [STATE_BYTES=16MiB] checks/acceptance/run payments-to-disk
 . "$(dirname "$0")/../lib/lib.sh"
@@ -56,6 +56,11 @@ old=$(result 1 | json booked)
 [ -n "$old" ] || exit 1
 signal_programs TERM 1 2 3
 
+# The machine stays unchanged, but the driver has its own relay, because that of release 0.10 no longer compiles.
+mkdir -p "$WORK/stepped/example"
+sed -e '/ RELAY = new OutboxRelay<>($/,+1d' -e '/RELAY\.start(/d' "$EXAMPLE_SOURCES/example/Payments.java" \
+  > "$WORK/stepped/example/Payments.java"
+EXAMPLE_SOURCES=$WORK/stepped
 compile_driver faults.PaymentsOnDisk
 LIBRARIES=("-Djava.io.tmpdir=$WORK" "${DRIVER[@]:0:2}")
 for node in 1 2 3; do member first $node; done
