@@ -243,7 +243,7 @@ public final class ExecutionInvariants {
                         + " at " + index);
     }
 
-    /** This command has used its number, but the engine has taken back its writes. */
+    /** This command has used its number, but the engine may have taken back its writes, or not have tried it. */
     public void undone(Bytes session, long number) {
         undone.add(Map.entry(session, number));
     }

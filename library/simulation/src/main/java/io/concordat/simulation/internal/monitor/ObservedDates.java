@@ -1,6 +1,7 @@
 package io.concordat.simulation.internal.monitor;
 
 import io.concordat.batch.Batch;
+import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
 import io.concordat.batch.internal.BatchDate;
 import io.concordat.bytes.Hash;
@@ -13,6 +14,7 @@ import io.concordat.protocol.ProtocolStart;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.simulation.internal.invariants.DateInvariants;
 import io.concordat.simulation.internal.world.WallClocks;
+import java.util.stream.Stream;
 
 /** Passes the dates that one correct replica stamps, sees and executes in one epoch to the {@link DateInvariants}. */
 final class ObservedDates {
@@ -62,6 +64,13 @@ final class ObservedDates {
         long date = ofCluster ? clocks.rightMillis() : own.wallMillis();
         long error = ofCluster ? clocks.errorMillis() : 0;
         invariants.sees(digest, date - error, date + error);
+    }
+
+    /** The engine refuses these without calling the machine if it could not undo the call. */
+    Stream<Bundle> undatedCommands(Batch batch) {
+        return mayLack && batch.wallMillis() == BatchDate.NONE
+                ? batch.bundles().stream().filter(bundle -> bundle.kind() == Bundle.Kind.COMMANDS)
+                : Stream.empty();
     }
 
     void executes(Batch batch) {

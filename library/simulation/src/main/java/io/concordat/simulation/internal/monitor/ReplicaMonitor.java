@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -503,6 +504,9 @@ public final class ReplicaMonitor implements DiskImage.Listener {
             invariants.execution.executes(node, index);
             if (dates != null) {
                 dates.executes(entry.batch());
+                dates.undatedCommands(entry.batch())
+                        .forEach(bundle -> LongStream.rangeClosed(bundle.firstNumber(), bundle.lastNumber())
+                                .forEach(number -> invariants.execution.undone(bundle.session(), number)));
             }
             if (tracer.on()) {
                 trace("apply", describe(entry));
