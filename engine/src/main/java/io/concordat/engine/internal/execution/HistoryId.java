@@ -1,12 +1,16 @@
 package io.concordat.engine.internal.execution;
 
 import io.concordat.api.KeyedState;
+import io.concordat.batch.Bundle;
 import io.concordat.batch.GroupContext;
+import io.concordat.batch.LogEntry;
 import io.concordat.batch.internal.RunNotice;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * Identifies the history in which a group numbers its messages. Two histories can begin from one state in three ways,
@@ -31,9 +35,14 @@ final class HistoryId {
         this.state = state;
     }
 
-    void noticed(Hash entry) {
-        state.put(KEY, entry.bytes());
-        ofFloor = -1;
+    /** Before {@code entry} is executed. Only a member's notice at the start of a batch counts. */
+    void follow(LogEntry entry, Predicate<Bytes> isMemberKey) {
+        List<Bundle> bundles = entry.batch().bundles();
+        Bundle first = bundles.isEmpty() ? null : bundles.get(0);
+        if (first != null && RunNotice.is(first) && isMemberKey.test(first.clientKey())) {
+            state.put(KEY, entry.hash().bytes());
+            ofFloor = -1;
+        }
     }
 
     Bytes above(long floor) {
