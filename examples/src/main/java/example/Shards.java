@@ -45,8 +45,8 @@ public final class Shards extends RecordMachine<Shards.Request> {
         /**
          * Under the assignment {@code epoch}, the worker has read up to {@code position}.
          *
-         * @param sum of all events before {@code position}. Increments would count events twice when reports overlap,
-         *     as those of a paused worker and of its replacement with the same name do
+         * @param sum the sum of all events before {@code position}. Increments would count events twice when reports
+         *     overlap, as those of a paused worker and of its replacement with the same name do
          */
         record Progress(int shard, long epoch, long position, long sum) implements Request, Command.Returning<Reply> {}
 

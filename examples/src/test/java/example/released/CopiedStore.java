@@ -37,7 +37,7 @@ import org.rocksdb.WriteOptions;
  * <p>A call of a closed database crashes the JVM. So the working database is used, replaced and closed under one lock.
  */
 public final class CopiedStore implements DurableStore, Closeable {
-    /** Of a key or a value. */
+    /** The maximum size of a key or a value. */
     public static final int MAX_BYTES = 8 << 20;
 
     private static final String SUMMARY = "SUMMARY";

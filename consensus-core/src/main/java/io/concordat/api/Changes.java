@@ -9,7 +9,7 @@ import java.util.List;
  * nothing and are left out. What the machine has {@link Expiry#publishChange published} stands among them. The list is
  * empty if the state has only {@link Listener#changedWithoutCommand changed without a command}.
  *
- * @param index of the batch in the group's log; the same on every member
+ * @param index the index of the batch in the group's log; the same on every member
  * @param clusterNanos cluster time at which they were executed
  */
 public record Changes(long index, long clusterNanos, List<Change> changes) {

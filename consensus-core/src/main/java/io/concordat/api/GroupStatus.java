@@ -3,9 +3,9 @@ package io.concordat.api;
 /**
  * A group as one of its members sees it at this moment.
  *
- * @param role of this member: leader, follower, candidate, learner; under PBFT primary, backup; or recovery after a
- *     state loss, failed when the node must be closed, closed, or unavailable while it has a leader and another {@link
- *     Condition} holds
+ * @param role the role of this member: leader, follower, candidate, learner; under PBFT primary, backup; or recovery
+ *     after a state loss, failed when the node must be closed, closed, or unavailable while it has a leader and another
+ *     {@link Condition} holds
  * @param term the epoch in the upper 32 bits, and Raft's term or PBFT's view in the lower ones. Those begin at 0 in
  *     each epoch, and the log shows them alone. The whole number grows until the cluster is restored
  * @param leader the node that leads, 0 if this member has no leader or no contact with a quorum

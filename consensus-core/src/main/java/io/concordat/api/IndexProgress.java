@@ -8,7 +8,7 @@ import io.concordat.bytes.MalformedException;
 /**
  * How far an index agrees with its map. It is a part of the replicated state, so no release may change its layout.
  *
- * @param version of the machine for which this holds
+ * @param version the version of the machine for which this holds
  * @param next the key from which the phase continues: an entry's in {@code CLEARING}, a row's in {@code FILLING}
  * @param intact whether the index was complete under the version before, and no difference has been found yet
  * @param failedRow the key of the row at which the last step has ended with that {@code obstacle}

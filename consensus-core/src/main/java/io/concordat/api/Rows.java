@@ -228,7 +228,10 @@ public sealed class Rows<I, V> permits Index {
 
     /** Collects the rows of a page. It always takes the first one, so that the pages reach their end. */
     private final class PageScan implements View.Visitor {
-        /** Of a row, when deciding whether the page may be large. The names of new components can dwarf a short row. */
+        /**
+         * The least size that a row counts for when deciding whether the page may be large. The names of new components
+         * can dwarf a short row.
+         */
         private static final int LEAST_BYTES = 256;
 
         private final List<V> rows = new ArrayList<>();

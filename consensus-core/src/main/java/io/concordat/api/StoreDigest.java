@@ -29,7 +29,7 @@ public final class StoreDigest {
     private final byte[] expanded = new byte[BYTES];
     private final Cipher cipher;
 
-    /** Of the empty set. */
+    /** Creates the digest of the empty set. */
     public StoreDigest() {
         try {
             cipher = Cipher.getInstance("AES/CTR/NoPadding");

@@ -44,7 +44,7 @@ final class TimerQueue {
         this.failures = own.scoped(Bytes.utf8("f"));
     }
 
-    /** That of the timers of this name whose deadlines are cluster time. */
+    /** The scope of the timers of this name whose deadlines are cluster time. */
     static KeyedState scopeOf(KeyedState state, String name) {
         Bytes prefix = WholeText.utf8(name);
         if (prefix.isEmpty() || prefix.length() > 127) {

@@ -37,7 +37,7 @@ public record Zone(String id, ZoneOffset first, List<Change> changes, List<Yearl
     /**
      * A change on the first {@code weekday} from {@code day} on, or before a negative day counted from the month's end.
      *
-     * @param second of that day, on the clock before the change. It may lie outside the day
+     * @param second the second of that day, on the clock before the change. It may lie outside the day
      */
     public record Yearly(
             Month month, int day, Optional<DayOfWeek> weekday, int second, ZoneOffset before, ZoneOffset after) {

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 public final class Bundle {
     private static final int VERSION = 1;
 
-    /** Of a {@link #change}. Releases that know no epochs cannot decode it, and so never execute it as an END. */
+    /**
+     * The format version of a {@link #change}. Releases that know no epochs cannot decode it, and so never execute it
+     * as an END.
+     */
     private static final int CHANGE_VERSION = 2;
 
     private static final int HEADER_LENGTH = 166;

@@ -9,7 +9,7 @@ import io.concordat.config.Membership;
  * A batch at its position in the log.
  *
  * @param term Raft's term of this entry; 0 under PBFT, whose certificates contain the view
- * @param hash of the previous entry's hash, the term and the batch: see {@link LogChain}
+ * @param hash the hash of the previous entry's hash, the term and the batch: see {@link LogChain}
  */
 public record LogEntry(long term, Hash hash, Batch batch) {
     public long index() {

@@ -48,7 +48,7 @@ final class CharterIndex {
                 .toList();
     }
 
-    /** Of the {@link #clients}, without what they may do in other groups. */
+    /** The rights of the {@link #clients}, without what they may do in other groups. */
     public RightsTable rights(int group) {
         TreeMap<Bytes, List<Grant>> own = new TreeMap<>();
         for (EnrolledClient client : clients(group)) {

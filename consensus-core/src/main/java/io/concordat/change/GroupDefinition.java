@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param id its number on the wire; group 0 decides changes
  * @param services the mounted services; empty if a program brings the machine
- * @param versions of each service in their order, or the one version of the program's machine
+ * @param versions the versions of the services in their order, or the one version of the program's machine
  * @param since the epoch in which the group began
  */
 public record GroupDefinition(int id, String name, List<String> services, List<String> versions, long since) {

@@ -51,7 +51,7 @@ public record Roster(String protocol, List<ClusterMember> members) {
         return protocol.equals("pbft");
     }
 
-    /** Of so many voters, at least one is correct. */
+    /** The smallest number of voters among which at least one is correct. */
     public int oneCorrect() {
         return FaultModel.of(byzantine()).oneCorrect(voters().size());
     }

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * What all members of a group have in common for one epoch, besides the settings.
  *
- * @param revision of the engine's rules
+ * @param revision the revision of the engine's rules
  * @param firstIndex the first entry of the epoch. It holds the configuration, and needs no agreement
  * @param leaderOrder the voters, in the order in which they should lead
  */

@@ -69,7 +69,7 @@ public record LogStart(LogTail boundary, Membership membership, long genesisEpoc
         /** {@code appended}: bytes that this incarnation had appended to the log when the snapshot was marked. */
         private record MarkedSnapshot(LogTail at, long appended) {}
 
-        /** @param maxBytes of log to keep at most for members that are behind */
+        /** @param maxBytes the maximum size of the log that is kept for members that are behind */
         public Retention(long maxBytes) {
             this.maxBytes = maxBytes;
         }

@@ -125,8 +125,8 @@ public interface ProofRules {
      *
      * @param signer the member
      * @param phase the kind of statement, as the protocol calls it
-     * @param term of both (PBFT: the view)
-     * @param index of both
+     * @param term the term of both statements (PBFT: the view)
+     * @param index the index of both statements
      */
     record Evidence(int signer, String phase, long term, long index, Signed one, Signed other) {
         /** A signed digest. */

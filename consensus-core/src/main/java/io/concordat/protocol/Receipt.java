@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * digests of other clients' bundles.
  *
  * @param bundle as signed by its client
- * @param number of the command, within the session
- * @param batch of the bundle in the log
+ * @param number the number of the command, within the session
+ * @param batch the batch that holds the bundle in the log
  * @param certificate in the protocol's encoding
  * @param outcome the state machine's answer
  * @param replies the signatures under the outcome
@@ -130,7 +130,7 @@ public record Receipt(
     /**
      * Verifies receipts with the members' keys. Thread-safe; the input may be hostile.
      *
-     * @param rules of the protocol that issued the certificate
+     * @param rules the rules of the protocol that issued the certificate
      * @param equal the exact number of signed replies. More are rejected too, so that no part of a valid receipt can be
      *     changed
      */

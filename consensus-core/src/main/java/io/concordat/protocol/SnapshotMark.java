@@ -36,14 +36,14 @@ public record SnapshotMark(SnapshotId id, Membership membership, long clusterNan
      * @param index the last executed entry, with its {@code term} (PBFT: view) and {@code hash}
      * @param root the state hash; PBFT's checkpoints sign it together with index and hash
      * @param manifest hash of the manifest, which lists the hashes of all chunks
-     * @param bytes of all chunks and a durable store together
+     * @param bytes the size of all chunks and a durable store together
      */
     public record SnapshotId(long index, long term, Hash hash, Hash root, Hash manifest, long bytes, int chunks) {
         public static final int CHUNK_BYTES = 1 << 20;
         /** At most 1,024 sections of keyed state in buckets, and one for the machine's own structure. */
         public static final int MAX_SECTIONS = 1_024 + 1;
 
-        /** Of each section of keyed state in a tree, but the last. */
+        /** The minimum size of each section of keyed state in a tree, but the last. */
         public static final int LEAST_SECTION_BYTES = CHUNK_BYTES / 8;
 
         /** The highest number of chunks for this size: the last chunk of each section may be short. */

@@ -55,7 +55,7 @@ final class Members implements AutoCloseable {
         return running.values().stream().allMatch(Process::isAlive);
     }
 
-    /** Of all runs of the member, in the order in which it has printed them. */
+    /** The usage reports of all runs of the member, in the order in which it has printed them. */
     List<UsageReport.Line> reports(int node) throws IOException {
         return Files.readAllLines(file(node, "out").toPath()).stream()
                 .map(line -> line.split(" "))

@@ -108,7 +108,7 @@ public record TestAuthority(String name, KeyPair keys, List<X509Certificate> cha
         return new Issued(pair, before(sign(subject, pair, from, from.plus(life), extensions)));
     }
 
-    /** Of a client that has no certificate of its own. */
+    /** The TLS certificates of a client that has no certificate of its own. */
     public TlsCertificates trustedOnly(Path parent, Required required) throws Exception {
         Path authorities = writeRoots(Files.createTempDirectory(parent, "client"), this);
         return new TlsCertificates(new CredentialFiles(null, null, authorities, null), required, false);

@@ -67,7 +67,7 @@ public final class Certificates {
      *
      * @param view 0 for a CHECKPOINT, which belongs to no view
      * @param index the slot; of a VIEW-CHANGE its stable checkpoint; of a NEW-VIEW 0
-     * @param digest of the batch, the checkpoint, or the contents of the VIEW-CHANGE or NEW-VIEW
+     * @param digest the digest of the batch, the checkpoint, or the contents of the VIEW-CHANGE or NEW-VIEW
      * @param signature 64 bytes over {@link #signedBytes}
      */
     public record Statement(Phase phase, long view, long index, Hash digest, int signer, Bytes signature) {
@@ -237,7 +237,7 @@ public final class Certificates {
      * of earlier slots may be deleted.
      *
      * @param chain C(index), which covers every batch up to it
-     * @param root of state and sessions
+     * @param root the root hash of state and sessions
      * @param bytes the size of a snapshot of that state; no replica has to accept more than a quorum has signed
      */
     public record CheckpointCertificate(long index, Hash chain, Hash root, long bytes, List<Statement> statements)

@@ -149,7 +149,7 @@ final class PendingRequests {
         }
     }
 
-    /** Of the requests with which the round began. */
+    /** The size of the requests with which the round began. */
     long roundBytes() {
         return roundBytes;
     }

@@ -26,7 +26,10 @@ final class SlotServer {
     private static final int SLOTS_AT_ONCE = 256;
     private static final int MAX_BYTES = 1 << 20;
 
-    /** Of the answers to one member, so that groups that catch up leave some for the view changes of other groups. */
+    /**
+     * The reserved part of the budget for answers to one member, so that groups that catch up leave some for the view
+     * changes of other groups.
+     */
     static final long RESERVED_BYTES = PeerAccount.ANSWERS_PER_SECOND / 4;
 
     private final PbftCore core;

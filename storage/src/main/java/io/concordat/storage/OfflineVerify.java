@@ -335,7 +335,9 @@ public final class OfflineVerify {
         }
     }
 
-    /** Those that are expected, and all that have a watermark or a record: each of the three may have been lost. */
+    /**
+     * The groups that are expected, and all that have a watermark or a record: each of the three may have been lost.
+     */
     private TreeSet<Integer> groupNumbers(KeyValueStore store) throws IOException {
         TreeSet<Integer> numbers = new TreeSet<>(Integer::compareUnsigned);
         numbers.addAll(expected);
@@ -561,7 +563,7 @@ public final class OfflineVerify {
      * One damaged or missing part.
      *
      * @param file relative to the data directory
-     * @param offset of the damaged block in the file, -1 when only the record is known
+     * @param offset the offset of the damaged block in the file, -1 when only the record is known
      * @param record the record concerned, empty when only the offset in the file is known
      */
     public record Mismatch(String file, long offset, String record, String message) {}

@@ -101,7 +101,7 @@ record RocksFileCheck(List<Damage> damaged, Optional<Damage> torn) {
         private final boolean batches;
         private final List<Damage> found = new ArrayList<>();
         private final ByteArrayOutputStream content = new ByteArrayOutputStream();
-        private long begin = -1; // of the record that is being read, -1 between records
+        private long begin = -1; // the offset of the record that is being read, -1 between records
         private boolean intact;
         private long lastIntact = -1;
 

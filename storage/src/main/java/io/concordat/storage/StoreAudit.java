@@ -52,7 +52,7 @@ final class StoreAudit {
      * Returns false if the group's store is here, and lacks its part of {@code state}. That alone is no damage, because
      * the member may have rebuilt the store from another state.
      *
-     * @param folder that of the group's snapshots
+     * @param folder the folder of the group's snapshots
      */
     boolean check(Manifest state, Path folder) throws IOException {
         DurableStore.Summary agreed = state.store();

@@ -92,7 +92,10 @@ class BlobFileCheckTest {
         assertThat(named).isGreaterThan(50);
     }
 
-    /** Of its tables RocksDB checks all: under a changed key the last record would be taken for one that was lost. */
+    /**
+     * RocksDB checks everything in its tables: under a changed key the last record would be taken for one that was
+     * lost.
+     */
     @Tag("nightly")
     @Test
     void aLogWhoseLastRecordHasAnotherKeyIsNotOpened() throws IOException {

@@ -24,7 +24,7 @@ final class ServerStatistics {
     private static final long PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final ClientCore client;
-    /** Of each node, one for each of its processes. */
+    /** The spans of each node's statuses, one for each of its processes. */
     private final SortedMap<Integer, List<Span>> spans = new TreeMap<>();
 
     private record Span(StatusReply first, StatusReply last) {}
@@ -100,12 +100,12 @@ final class ServerStatistics {
         return batches == 0 ? 0 : sum(StatusReply::getCommands) / batches;
     }
 
-    /** Of any node, within the last minute. */
+    /** The longest pause of any node, within the last minute. */
     long longestPauseMillis() {
         return newest().mapToLong(StatusReply::getLongestPauseMillis).max().orElse(0);
     }
 
-    /** Of the last leader. */
+    /** The median sync time of the last leader. */
     long syncMicrosP50() {
         return newest().filter(status -> status.getLeader() == status.getNode())
                 .max(Comparator.comparingLong(StatusReply::getEpoch).thenComparingLong(StatusReply::getTerm))

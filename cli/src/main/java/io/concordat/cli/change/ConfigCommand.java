@@ -123,7 +123,7 @@ public final class ConfigCommand {
         return values;
     }
 
-    /** Those of the first node. */
+    /** The settings of the first node. */
     private static Settings nodeSettings(NodeProcesses nodes) {
         List<Path> homes = nodes.members().stream()
                 .map(nodes::home)

@@ -40,7 +40,10 @@ import picocli.CommandLine.Parameters;
             "  concordat inspect state my/node-1 --at 811 --key alice --classpath bank.jar --machine ledger=bank.Ledger"
         })
 final class InspectStateCommand extends Inspection {
-    /** Of a state and the log after it. So much can be replayed within the heap that a listing may take. */
+    /**
+     * The largest size of a small state with the log after it. So much can be replayed within the heap that a listing
+     * may take.
+     */
     private static final long SMALL_BYTES = 16 << 20;
 
     @Parameters(

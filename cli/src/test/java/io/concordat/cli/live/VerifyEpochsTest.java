@@ -43,7 +43,7 @@ class VerifyEpochsTest {
     @TempDir
     static Path home;
 
-    /** Of the first entry of the last epoch, in group 0. */
+    /** The index of the first entry of the last epoch, in group 0. */
     private static long first;
 
     @TempDir

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param part as the schema has it, to find a declared conversion; null if there can be none
  */
 public record PartValues(StoredValues values, Schema.@Nullable Part part) {
-    /** Those of the maps, outboxes and families of {@code schema}, and those that other parts have added to it. */
+    /** The values of the maps, outboxes and families of {@code schema}, and those that other parts have added to it. */
     public static List<PartValues> of(Schema schema) {
         Map<StatePlace, PartValues> byPlace = new LinkedHashMap<>();
         for (Schema.Part part : schema.parts) {

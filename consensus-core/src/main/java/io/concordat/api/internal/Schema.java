@@ -32,10 +32,10 @@ public final class Schema {
     public final Creations creations = new Creations();
     /** The program's machines that these parts belong to. */
     public final List<StateMachine> machines = new ArrayList<>();
-    /** Those of the timers that only run if the machine asks them. */
+    /** The wirings of the timers that only run if the machine asks them. */
     public final List<Wiring> wirings = new ArrayList<>();
 
-    /** Those that {@code open} has made while it read or converted entries. */
+    /** The mistakes that {@code open} has made while it read or converted entries. */
     public final Set<String> mistakes = new LinkedHashSet<>();
 
     /** The ids of all its indexes, without their scopes. */
@@ -68,7 +68,7 @@ public final class Schema {
     private final Map<Name, Driven> duties = new LinkedHashMap<>();
 
     private final Map<Name, DrivenIndex> declaredIndexes = new LinkedHashMap<>();
-    /** Those that are not the plain values of one of the {@link #parts}. */
+    /** The stored values that are not the plain values of one of the {@link #parts}. */
     final Map<StatePlace, StoredValues> otherValues = new LinkedHashMap<>();
     /** Only looked up. */
     private final Map<Name, Object> shared = new HashMap<>();
@@ -92,7 +92,7 @@ public final class Schema {
      * Entries that outlast a version of the machine.
      *
      * @param keys null if they have no codec, as {@code values}
-     * @param version that of its machine; in a declaration, the one that it is about
+     * @param version the version of its machine; in a declaration, the one that it is about
      */
     public record Part(
             String kind,
@@ -296,7 +296,7 @@ public final class Schema {
         return named;
     }
 
-    /** That of the program's machine that is opening. It may depend on what {@code open} has yet to do. */
+    /** The version of the program's machine that is opening. It may depend on what {@code open} has yet to do. */
     public Supplier<String> version() {
         return machineVersion;
     }

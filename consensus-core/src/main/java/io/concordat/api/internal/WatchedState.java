@@ -20,12 +20,12 @@ public interface WatchedState {
         }
     }
 
-    /** That of the running machine to which this state belongs; null on a reader's or a tool's state. */
+    /** The schema of the running machine to which this state belongs; null on a reader's or a tool's state. */
     default @Nullable Schema schema() {
         return null;
     }
 
-    /** That of the machine or mounted service to which this state belongs; null where {@link #schema} is. */
+    /** The version of the machine or mounted service to which this state belongs; null where {@link #schema} is. */
     default @Nullable String machineVersion() {
         Schema schema = schema();
         return schema == null ? null : schema.version().get();

@@ -39,7 +39,7 @@ public final class ApprovalBook {
         return given != null && (digest == null || given.next.digest().equals(digest)) && byKey.remove(key, given);
     }
 
-    /** Those that have neither expired nor been overtaken by {@code present}. */
+    /** The approvals that have neither expired nor been overtaken by {@code present}. */
     public synchronized Approvals standing(Configuration present) {
         long now = monotonicNanos.getAsLong();
         byKey.values().removeIf(given -> given.next.epoch() <= present.epoch() || now - given.atNanos >= VALID_NANOS);

@@ -89,7 +89,7 @@ public final class EpochHistory {
      * Only some epochs of a group, from certificates that this member has verified and stored earlier. Nothing is
      * verified here, and the result is right only for the entries of those epochs. For tools; call it in epoch 0.
      *
-     * @param charter of the last of these epochs
+     * @param charter the charter of the last of these epochs
      */
     public EpochHistory excerpt(GroupDefinition of, List<HandoverCertificate> some, @Nullable Configuration charter) {
         CertificateChain linked = chain;

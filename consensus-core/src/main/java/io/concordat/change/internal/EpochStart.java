@@ -19,13 +19,14 @@ import java.util.TreeMap;
  * The rules by which a group runs in one epoch, apart from its members.
  *
  * @param settings the agreed ones, and those that a node overrides
- * @param revision of the engine; see {@link Revisions}
+ * @param revision the revision of the engine; see {@link Revisions}
  * @param stateBytes the bounds of the groups that have their own, by the groups' numbers
  * @param pendingOfNode bytes of pending requests that all groups of the node may hold together; 0 if each group has a
  *     bound of its own
- * @param rights of the client keys that are restricted
- * @param priorities of the members as leaders
- * @param onlyKeys of a charter: no other key has a right in its group. Empty if {@code rights} alone decide
+ * @param rights the rights of the client keys that are restricted
+ * @param priorities the priorities of the members as leaders
+ * @param onlyKeys the keys that a charter names: no other key has a right in its group. Empty if {@code rights} alone
+ *     decide
  */
 public record EpochStart(
         Settings settings,
@@ -38,7 +39,7 @@ public record EpochStart(
         List<Bytes> onlyKeys,
         ClientNames names) {
 
-    /** Of a group that is hosted without a {@link Configuration}. */
+    /** The rules of a group that is hosted without a {@link Configuration}. */
     public static final EpochStart PLAIN = new EpochStart(
             Settings.NONE,
             Revisions.OLDEST,

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Consecutive certificates for a member or client in an earlier epoch. Nothing in it is verified yet.
  *
- * @param configuration of the epoch that the last certificate begins; null if further certificates follow
+ * @param configuration the configuration of the epoch that the last certificate begins; null if further certificates
+ *     follow
  */
 public record EpochUpdate(List<HandoverCertificate> certificates, @Nullable Configuration configuration) {
     public EpochUpdate {

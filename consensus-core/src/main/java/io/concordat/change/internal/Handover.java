@@ -16,7 +16,8 @@ import java.util.TreeMap;
  * The end of one group's epoch, as its voters sign it.
  *
  * @param ended the group, and the epoch that ends
- * @param index of the last batch of the epoch; {@code hash} is that of its entry, {@code clusterNanos} its time
+ * @param index the index of the last batch of the epoch; {@code hash} is that of its entry, {@code clusterNanos} its
+ *     time
  * @param next who continues
  * @param configuration the digest of the next {@code Configuration}
  * @param ready the incarnation in each {@link Ready}, by node. No earlier one can have voted in the next epoch

@@ -42,7 +42,7 @@ public record Invitation(int node, long expires, boolean promotes) {
                 : Optional.empty();
     }
 
-    /** That of {@code key}, if it has one. */
+    /** The invitation of {@code key}, if it has one. */
     public static Optional<Invitation> of(Configuration configuration, Bytes key) {
         return configuration.clients().stream()
                 .filter(client -> client.key().equals(key))

@@ -7,7 +7,7 @@ public final class Release {
 
     private static final String PAGE = "docs/operate/older-releases.md";
 
-    /** Of the oldest release that may run beside this one. */
+    /** The version of the oldest release that may run beside this one. */
     private static final String OLDEST = "0.15";
 
     private Release() {}

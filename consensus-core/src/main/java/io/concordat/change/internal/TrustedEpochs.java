@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The epochs that an auditor has, against which directories, backups and receipts are checked. Valid signatures do not
  * suffice: retired keys, or a copy of the whole cluster, can sign another continuation of an epoch that has ended.
  *
- * @param history of group 0. It shows which epochs of other groups have ended, but not at which index
+ * @param history the history of group 0. It shows which epochs of other groups have ended, but not at which index
  */
 public record TrustedEpochs(EpochHistory history) {
     /** Why the epochs of a group cannot be those of this cluster; null if they agree as far as both reach. */

@@ -26,7 +26,7 @@ public enum FaultModel {
         return (voters - 1) / (this == BYZANTINE ? 3 : 2);
     }
 
-    /** Of so many voters, at least one sends only what the protocol prescribes. */
+    /** The smallest number of voters among which at least one sends only what the protocol prescribes. */
     public int oneCorrect(int voters) {
         return liars(voters) + 1;
     }

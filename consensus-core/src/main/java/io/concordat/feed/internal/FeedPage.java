@@ -13,7 +13,7 @@ import java.util.List;
  *     the page has no pieces
  * @param executed the newest batch that the member has executed, with or without changes
  * @param repairedAt the index at which the member has last replaced a state that differed; 0 if it never has
- * @param pieces those that follow the position of the question, in order and without omission
+ * @param pieces the pieces that follow the position of the question, in order and without omission
  * @param more whether the page ends before {@code executed}
  */
 public record FeedPage(long dropped, long executed, long repairedAt, List<FeedPiece> pieces, boolean more) {

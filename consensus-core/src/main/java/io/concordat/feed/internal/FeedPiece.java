@@ -15,7 +15,7 @@ public record FeedPiece(FeedPosition position, boolean last, Bytes bytes) {
     /** The length of every piece but the last of its batch. */
     public static final int BYTES = 16 << 10;
 
-    /** Of a piece without bytes, on the wire. */
+    /** The size of a piece without bytes, on the wire. */
     static final int HEADER_BYTES = 17;
 
     /** What a piece takes in the heap besides its bytes, roughly. */

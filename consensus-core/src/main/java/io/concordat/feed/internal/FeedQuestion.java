@@ -10,7 +10,7 @@ import java.time.Duration;
  * Asks one member for the changes from a position on. The member answers with a {@link FeedPage} as soon as it has
  * executed that batch, or after {@link #LONGEST_WAIT}.
  *
- * @param mostBytes of the page. It gets at least one piece, and the member may send less
+ * @param mostBytes the maximum size of the page. It gets at least one piece, and the member may send less
  */
 public record FeedQuestion(FeedPosition from, int mostBytes) {
     /** An idle listener asks so often. That is also how it notices a member that has died without a word. */

@@ -62,7 +62,7 @@ public record Consequences(List<String> limits, List<String> warnings) {
                 || Stream.of(MemorySetting.values()).anyMatch(size -> size.key.equals(key));
     }
 
-    /** Of a change or a restore, without regard to the members. */
+    /** The consequences of a change or a restore, without regard to the members. */
     public static Consequences between(Configuration present, Configuration next) {
         return between(present.settings(), next.settings(), etcdGroups(next));
     }

@@ -16,7 +16,7 @@ package io.concordat.pacing.internal;
 public final class Overlap {
     private static final int SENDS_PER_TRIP = 8;
 
-    /** Of bundles or batches in flight. Sends for two trips without an answer show a stall. */
+    /** The maximum number of bundles or batches in flight. Sends for two trips without an answer show a stall. */
     public static final int MOST = 2 * SENDS_PER_TRIP;
 
     /** After this time, a link that has become slower no longer counts as a queue. */
@@ -36,7 +36,7 @@ public final class Overlap {
     /** Holding back ends the queue that overlap has caused. Without a pause, half of all sends would try again. */
     private static final long BUSY_NANOS = 400_000_000;
 
-    /** Of one trip in {@link #lateShare}. Seven late ones in a row show a queue. */
+    /** The weight of one trip in {@link #lateShare}. Seven late ones in a row show a queue. */
     private static final double WEIGHT = 0.2;
 
     /** A saturated resource delays nearly every trip, while random arrivals delay some even at a light load. */
@@ -45,7 +45,7 @@ public final class Overlap {
     /** A round of reads needs no sync and no entry in the log, so this many cost about as much as one batch. */
     private static final int ROUNDS_PER_BATCH = 4;
 
-    /** Of reads in flight. */
+    /** The maximum number of reads in flight. */
     public static final int MOST_ROUNDS = ROUNDS_PER_BATCH * MOST;
 
     private final boolean reads;

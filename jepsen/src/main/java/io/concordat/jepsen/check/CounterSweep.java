@@ -258,7 +258,7 @@ final class CounterSweep implements Decider {
                 reachWithReads(before[index] + raised, taken, used, trail, wanted);
             }
 
-            /** Of those in flight the one that returns first; -1 when only indeterminate ones are left. */
+            /** The slot of the operation in flight that returns first; -1 when only indeterminate ones are left. */
             private int earliest(int d, long taken) {
                 int best = -1;
                 for (long rest = open & ~taken; rest != 0; rest &= rest - 1) {

@@ -31,7 +31,7 @@ public record Window<S>(List<Problem<S>> entries, Operation culprit, String conf
                 .toList();
     }
 
-    /** Those of all entries, in the order of their calls. */
+    /** The operations of all entries, in the order of their calls. */
     public List<Operation> operations() {
         return entries.stream()
                 .flatMap(e -> e.operations().stream())

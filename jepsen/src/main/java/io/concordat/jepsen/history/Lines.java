@@ -20,7 +20,7 @@ final class Lines {
         this.in = in;
     }
 
-    /** Of the line that {@link #next} returned last. */
+    /** The number of the line that {@link #next} returned last. */
     long number() {
         return number;
     }

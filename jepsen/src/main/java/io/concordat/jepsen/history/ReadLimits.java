@@ -9,7 +9,7 @@ final class ReadLimits {
     static final long FILE_CHARACTERS = 1L << 33;
 
     private static final long HEAP = Runtime.getRuntime().maxMemory();
-    /** Of a line or a string. It is copied several times while it is parsed. */
+    /** The maximum length of a line or a string. It is copied several times while it is parsed. */
     static final int LINE_CHARACTERS = (int) Math.min(1 << 24, HEAP / 32);
     /** Estimated bytes of one event while it is parsed. */
     static final long EVENT_BYTES = HEAP / 4;

@@ -121,8 +121,8 @@ final class LinkFaults {
                         case "halves" -> half;
                         // Two halves that share one node.
                         case "bridge" -> nodes.subList(1, nodes.size() / 2 + 1);
-                        // Of three nodes, each reaches one and is reached by the other: no two can talk. With PBFT the
-                        // node opposite the primary gets no proposals.
+                        // In a ring of three nodes, each reaches one and is reached by the other: no two can talk. With
+                        // PBFT the node opposite the primary gets no proposals.
                         case "ring" -> nodes.size() <= 3 || pbft ? nodes : List.of();
                         default -> List.of(one);
                     };

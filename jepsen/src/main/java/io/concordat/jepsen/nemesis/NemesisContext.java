@@ -326,7 +326,7 @@ public final class NemesisContext {
     static final class DamagedNodes {
         private final Map<Integer, Long> executedBefore = new TreeMap<>();
 
-        /** @param status of all that answer, before the damage is done */
+        /** @param status the status of all nodes that answer, before the damage is done */
         void add(int node, Map<Integer, StatusReply> status) {
             long executed = status.values().stream()
                     .mapToLong(StatusReply::getAppliedIndex)

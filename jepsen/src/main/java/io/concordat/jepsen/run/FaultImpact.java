@@ -29,7 +29,8 @@ public final class FaultImpact {
      * @param fired how often it struck
      * @param failed operations that failed or had no answer
      * @param slow operations that were answered late, unless chance explains them
-     * @param signs of those faults during which operations were in flight
+     * @param signs how often the faults showed outside the clients' results; counts only faults during which operations
+     *     were in flight
      * @param answered operations that began and were answered during a fault
      * @param silent faults with a quorum during which no operation was answered
      */

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param validity valid only if the history is linearizable, everything could be read back and no states have differed
  * @param reasons why it is not valid, as text, the history's first; empty for a valid one
  * @param history all events in the order of time
- * @param judgement of the history alone
+ * @param judgement the judgement of the history alone
  * @param window what refutes it, where one was found
- * @param hashes of the nodes' states at one index; empty when they did not reach one, or had differed before
+ * @param hashes the hashes of the nodes' states at one index; empty when they did not reach one, or had differed before
  * @param counts the effects of the faults, by nemesis
  * @param clientErrors why operations failed or had no answer, and how often
  */

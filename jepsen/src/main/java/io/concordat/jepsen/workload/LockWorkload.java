@@ -73,7 +73,7 @@ final class LockWorkload implements ClusterWorkload {
     /**
      * What a client asks for, and how the history records it.
      *
-     * @param value of the calls: the owner, or the number of permits
+     * @param value the value of the calls: the owner, or the number of permits
      */
     private record LockCall(String f, Object value, LockRequest request) {}
 

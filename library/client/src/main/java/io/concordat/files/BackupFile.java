@@ -193,7 +193,7 @@ public final class BackupFile implements Closeable {
         return head;
     }
 
-    /** That of the head, without the groups that were removed during the backup. */
+    /** The configuration of the head, without the groups that were removed during the backup. */
     public Configuration configuration() {
         Configuration first = head.configuration();
         return first.withoutGroups(

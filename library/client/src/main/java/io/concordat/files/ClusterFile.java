@@ -33,8 +33,8 @@ import java.util.stream.Stream;
  *
  * @param id 16 random bytes, made by init
  * @param settings agreed keys that differ from their defaults
- * @param names of members and clients, by their keys; see also {@link #nameOfKeyOf}
- * @param revision of the engine, with which the cluster begins
+ * @param names the names of members and clients, by their keys; see also {@link #nameOfKeyOf}
+ * @param revision the revision of the engine, with which the cluster begins
  */
 public record ClusterFile(
         Bytes id,

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * What a path leads to when its symbolic links are followed, even if that does not exist yet.
  *
  * @param path the end of the links; a descriptor counts as the end, whichever file is open there
- * @param descriptor of this process, as in {@code /dev/stdout} or {@code /dev/fd/63}; -1 for none
+ * @param descriptor the file descriptor of this process, as in {@code /dev/stdout} or {@code /dev/fd/63}; -1 for none
  */
 public record PathTarget(Path path, Kind kind, int descriptor) {
     public static final String STANDARD_INPUT = "/dev/stdin";

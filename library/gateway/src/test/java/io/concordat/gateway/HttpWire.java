@@ -62,7 +62,7 @@ final class HttpWire implements AutoCloseable {
         return head("GET " + path, headers).response();
     }
 
-    /** Of a stream, only the head. */
+    /** Reads the next response; for a stream, only the head. */
     Response response() throws IOException {
         StringBuilder head = new StringBuilder();
         int length = 0;

@@ -32,7 +32,7 @@ import java.util.zip.InflaterInputStream;
  * used. Immutable.
  */
 public final class JoinToken {
-    /** Of the text, and of what it unpacks to. */
+    /** The maximum length of the text, and of what it unpacks to. */
     public static final int MAX_LENGTH = 16 << 20;
 
     private static final String PREFIX = "concordat1_";

@@ -210,7 +210,7 @@ class CertifiedMembersTest {
         }
     }
 
-    /** Of version 1, which needs no extensions. */
+    /** A certificate of version 1, which needs no extensions. */
     private static String certificate(String name, KeyPair keys, KeyPair authority) throws Exception {
         AlgorithmIdentifier algorithm = new AlgorithmIdentifier(X9ObjectIdentifiers.ecdsa_with_SHA256);
         Instant from = Instant.now().minus(LIFE).plus(LEFT);

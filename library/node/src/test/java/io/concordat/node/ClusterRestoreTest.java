@@ -53,7 +53,7 @@ class ClusterRestoreTest {
     @TempDir
     static Path shared;
 
-    /** Of a Raft cluster with 7 orders and one ticket. */
+    /** The backup of a Raft cluster with 7 orders and one ticket. */
     private static Path saved;
 
     @TempDir

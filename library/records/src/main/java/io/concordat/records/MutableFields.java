@@ -39,7 +39,7 @@ final class MutableFields {
             Pattern.compile("java\\.util\\.concurrent\\.atomic\\..*|kotlin\\.jvm\\.internal\\.Ref\\$(?!Object).*");
 
     private final List<String> found = new ArrayList<>();
-    /** Those of transient fields, and those that were examined. */
+    /** The objects to skip: the values of transient fields, and objects that were examined already. */
     private final Set<Object> passed = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private MutableFields() {}

@@ -150,7 +150,7 @@ public final class SimulationReport {
          *
          * @param deviated messages that a correct replica would not have sent, or would not have withheld
          * @param refused messages of such a replica that correct replicas dropped
-         * @param contradictions of such a replica that correct replicas kept as evidence
+         * @param contradictions contradictory statements of such a replica that correct replicas kept as evidence
          * @param deposed times that a correct replica left a view in which such a replica was primary
          * @param executed batches that correct replicas executed beside such a replica
          * @param led times that a correct replica entered a view in which such a replica was primary

@@ -139,7 +139,7 @@ final class ChangingStores {
                 .reduce("", String::concat);
     }
 
-    /** Those that have begun. */
+    /** The number of transfers that have begun. */
     int transfers() {
         return stores.stream().mapToInt(store -> store.streams).sum();
     }

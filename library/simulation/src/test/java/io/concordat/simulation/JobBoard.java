@@ -22,7 +22,7 @@ import java.util.function.Function;
 class JobBoard extends RecordMachine<JobBoard.Request> {
     static final Codec.Pair<Request, Object> CODEC = RecordCodec.calls(Request.class);
 
-    /** Of all members. It is no field, which would count as a cache. */
+    /** The requests that all members have attempted. It is no field, which would count as a cache. */
     static final ThreadLocal<List<Request>> ATTEMPTS = ThreadLocal.withInitial(ArrayList::new);
 
     sealed interface Request {}

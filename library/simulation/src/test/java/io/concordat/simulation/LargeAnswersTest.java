@@ -234,7 +234,7 @@ class LargeAnswersTest {
         world.nodes.forEach(node -> world.network.limitUplink(node.number, bytesPerSecond));
     }
 
-    /** Of the first client. */
+    /** Sets the round-trip time of the first client. */
     private void roundTrip(int millis) {
         int machine = world.machines.client(0);
         for (SimulatedNode node : world.nodes) {

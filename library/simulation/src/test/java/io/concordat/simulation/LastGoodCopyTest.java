@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Of three Raft members, one has a damaged state and one needs a snapshot. The state that it copies will win. */
+/** One of three Raft members has a damaged state, and another needs a snapshot. The state that it copies will win. */
 @Tag("slow")
 class LastGoodCopyTest {
     private ScriptedChanges script;

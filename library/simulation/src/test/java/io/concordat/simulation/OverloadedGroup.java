@@ -45,7 +45,7 @@ final class OverloadedGroup {
     final SimulatedCluster world;
     /** How often each outcome has arrived, by its name. */
     final Map<String, Integer> outcomes = new TreeMap<>();
-    /** Those of a further client, which submits a command every five seconds. */
+    /** The outcomes for a further client, which submits a command every five seconds. */
     final Map<String, Integer> quietOutcomes = new TreeMap<>();
     /** All that a member has had. */
     final Set<String> conditions = new TreeSet<>();
@@ -55,7 +55,7 @@ final class OverloadedGroup {
     /** What node 4 forwards to node 1 in its next step, as only a Byzantine member would. */
     final List<Bundle> forwardsOfLastMember = new ArrayList<>();
 
-    /** Of the commands that are submitted from now on. */
+    /** The timeout of the commands that are submitted from now on. */
     Duration timeout = Duration.ofSeconds(10);
     /** How long the last refused command has waited. */
     long refusedAfter;

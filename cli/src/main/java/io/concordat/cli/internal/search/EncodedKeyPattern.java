@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * that it could be, in both sort orders. This can find too much, and cannot find the name of an enum's constant.
  */
 final class EncodedKeyPattern {
-    /** Of a UUID. Fewer digits are more likely a number or a word. */
+    /** The fewest digits that count as part of a UUID. Fewer digits are more likely a number or a word. */
     private static final int FEWEST_DIGITS = 6;
 
     /** Keeps "contract" from matching the end of a leading "subcontract". */

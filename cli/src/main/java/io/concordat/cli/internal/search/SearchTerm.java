@@ -47,7 +47,7 @@ public final class SearchTerm {
     /** The text itself, without its escapes and quotes, and as the ISO date that it stands for. */
     final Set<String> spellings = new LinkedHashSet<>();
 
-    /** Of a UUID or of bytes, in lower case; empty if the term is neither. */
+    /** The hex digits of a UUID or of bytes, in lower case; empty if the term is neither. */
     final String hexDigits;
 
     final List<BigDecimal> numbers;

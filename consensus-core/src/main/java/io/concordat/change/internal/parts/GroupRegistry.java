@@ -67,7 +67,7 @@ public record GroupRegistry(
         }
     }
 
-    /** Of a group or a type. */
+    /** Whether this is a valid name for a group or a type. */
     public static boolean isName(String name) {
         return NAME.matcher(name).matches();
     }

@@ -6,7 +6,7 @@ package io.concordat.change.internal.parts;
  * to a package called {@code legacy}.
  */
 public final class Revisions {
-    /** That of a cluster whose files name none. */
+    /** The revision of a cluster whose files name none. */
     public static final int OLDEST = 2;
 
     /** New clusters begin with it, and {@code upgrade} leads to it. */

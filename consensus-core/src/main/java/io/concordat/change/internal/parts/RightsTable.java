@@ -32,7 +32,7 @@ public record RightsTable(SortedMap<Bytes, List<Grant>> byKey) {
         public static final int EVERY_GROUP = -1;
     }
 
-    /** Of several grants for one group and prefix, the last one counts. */
+    /** If there are several grants for one group and prefix, the last one counts. */
     public RightsTable {
         TreeMap<Bytes, List<Grant>> sorted = new TreeMap<>();
         byKey.forEach((key, grants) -> {

@@ -25,7 +25,7 @@ public sealed interface HoldEntry {
     /**
      * For every other group, from each voter: what it has seen in group 0.
      *
-     * @param certificate that of the hold; null in a vote for its end
+     * @param certificate the certificate of the hold; null in a vote for its end
      */
     record Vote(long number, Hold.@Nullable Certificate certificate) implements HoldEntry {
         /** The number that stands for the hold which the entry at {@code index} of group 0 has begun. */

@@ -10,7 +10,7 @@ import io.concordat.change.internal.RestoreFloor;
 /**
  * The record in a group's state of the floor that its last {@link CopyNotice} has given.
  *
- * @param index of that notice
+ * @param index the index of that notice
  */
 public record CopyFloor(long floor, long index) {
     public static final CopyFloor NONE = new CopyFloor(0, 0);

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 final class Deadlines {
     private final UserMachine user;
     private long ofMachine;
-    /** That of the timers and indexes which the engine drives. */
+    /** The next deadline of the timers and indexes which the engine drives. */
     private long ofDuties;
     /** Since when a failure of the machine holds up its timers. */
     private long heldUpSince = Long.MAX_VALUE;

@@ -119,7 +119,7 @@ final class DutyAgenda {
     /**
      * In the order of their creation.
      *
-     * @param date that of the batch, in milliseconds; {@link Long#MIN_VALUE} if it has none
+     * @param date the date of the batch, in milliseconds; {@link Long#MIN_VALUE} if it has none
      */
     List<Item> due(long clusterNanos, LongSupplier date) {
         update();

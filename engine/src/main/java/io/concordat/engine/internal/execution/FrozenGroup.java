@@ -31,7 +31,7 @@ public record FrozenGroup(long index, long effectiveNanos, FrozenState view, @Nu
     /**
      * What a snapshot of this is to give, in short.
      *
-     * @param bytes of all chunks and a durable store together
+     * @param bytes the size of all chunks and a durable store together
      */
     public record Content(Hash root, long bytes) {}
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a group's state says of a {@link Hold}.
  *
- * @param certificate of the newest hold of this epoch; null if there was none
+ * @param certificate the certificate of the newest hold of this epoch; null if there was none
  * @param number as in {@link HoldEntry.Vote}. In group 0 it is that of the newest hold, also when that has ended
  * @param untilNanos in group 0, the last cluster time of that hold; otherwise 0
  * @param votes in the other groups, the highest number of each voter

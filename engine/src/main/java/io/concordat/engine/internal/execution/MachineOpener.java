@@ -202,8 +202,8 @@ final class MachineOpener {
     }
 
     /**
-     * That of {@code machine}, which was opened last. Null if one of its methods throws: its own calls report that, and
-     * a fix must be able to replace it.
+     * The schema of {@code machine}, which was opened last. Null if one of its methods throws: its own calls report
+     * that, and a fix must be able to replace it.
      *
      * @param undoes whether the engine can undo its calls
      */
@@ -245,7 +245,7 @@ final class MachineOpener {
         return new StateSurvey(state, schema.heapPrefix, store, isOnDisk());
     }
 
-    /** Those of the machine that was opened last. */
+    /** The parts of the machine that was opened last. */
     MachineParts parts() {
         return new MachineParts(schema);
     }
@@ -261,7 +261,7 @@ final class MachineOpener {
         return schema.outboxes;
     }
 
-    /** Those of the machine that was opened last. */
+    /** The duties of the machine that was opened last. */
     Map<String, Schema.Driven> duties() {
         return duties;
     }

@@ -17,7 +17,7 @@ public final class ReplyGroup {
     static final int REPLY = 0;
     /** The outcome byte of a result: refused, followed by "CODE message". */
     static final int REFUSED = 1;
-    /** Of a result without bytes: outcome and length. */
+    /** The size of a result without bytes: outcome and length. */
     static final int RESULT_HEAD = 5;
 
     private final long firstNumber;

@@ -67,7 +67,7 @@ public final class Sessions {
         }
     }
 
-    /** Those of the current batch. */
+    /** The session rules of the current batch. */
     SessionRules rules() {
         return rules;
     }

@@ -103,7 +103,9 @@ final class FeedService {
         return hosted.get(id);
     }
 
-    /** Those of the newest epoch that this node has verified. No group here has executed anything of a later one. */
+    /**
+     * The rights of the newest epoch that this node has verified. No group here has executed anything of a later one.
+     */
     private FeedRights rights() {
         EpochHistory history = groups.history();
         if (rights == null || rights.epoch() != history.epoch()) {

@@ -178,7 +178,7 @@ public final class HostedGroups {
         return configuration;
     }
 
-    /** Of the newest epoch that group 0 has prepared for. */
+    /** The setup of the newest epoch that group 0 has prepared for. */
     public HostSetup setup() {
         return newest;
     }

@@ -21,7 +21,7 @@ public final class ExecutedVersion {
         return rules == null ? null : rules.machine();
     }
 
-    /** Of the record that holds it. */
+    /** The key of the record that holds it. */
     public static Bytes key(int group) {
         return RecordFormat.key(group, RecordKind.EXECUTION_RULES, 0);
     }

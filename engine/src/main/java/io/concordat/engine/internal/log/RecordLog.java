@@ -318,7 +318,7 @@ public final class RecordLog {
      * The log that is to be opened, and its owner.
      *
      * @param incarnation a random number of this start, which reveals a rollback of the disk later; 0 for none
-     * @param context of the first entry, whose members are {@code genesis}
+     * @param context the context of the first entry, whose members are {@code genesis}
      * @param history the epochs that the log has entered; null for a log that is in its first one
      */
     public record LogSetup(
@@ -375,7 +375,7 @@ public final class RecordLog {
      * @param terms where each term's run of entries begins, ascending
      * @param configurations every configuration in the log, ascending; never empty
      * @param lastProposedNanos cluster time at the end of the log
-     * @param lastDate of the last entry that has one; 0 for none
+     * @param lastDate the date of the last entry that has one; 0 for none
      * @param bootCounter the number of this start, already synced to log and watermark
      */
     public record OpenedLog(

@@ -13,13 +13,13 @@ import io.concordat.protocol.LogWrite.RecordOp;
  * bundles are not decoded.
  */
 final class StoredChanges {
-    /** Of a batch: version, kind, index and two times. */
+    /** The size of a batch's fields before its bundles: version, kind, index and two times. */
     private static final int BEFORE_BUNDLES = 26;
 
     /** In a bundle, after the length of its header. */
     private static final int VERSION_AT = 4;
 
-    /** Of a {@link io.concordat.batch.Bundle#change}. */
+    /** The format version of a {@link io.concordat.batch.Bundle#change}. */
     private static final int CHANGE_VERSION = 2;
 
     private StoredChanges() {}

@@ -56,7 +56,7 @@ public class StoredLog {
         return setup;
     }
 
-    /** Of an epoch after 0; null if the log no longer has it. */
+    /** The configuration of an epoch after 0; null if the log no longer has it. */
     public @Nullable Configuration configuration(long epoch) throws StorageException {
         Configuration stored = EpochRecords.configuration(setup.disk(), history.group(), epoch);
         return stored == null && epoch == history.epoch() ? history.certified() : stored;

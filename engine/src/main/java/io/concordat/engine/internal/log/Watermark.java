@@ -208,8 +208,8 @@ public record Watermark(
      *
      * @param boot the number of the latest start
      * @param settled starts up to this number may be missing here: the replica has recovered from that loss
-     * @param incarnations of the starts {@code boot}, {@code boot - 1}, and so on; 0 for one that failed before a peer
-     *     could see it
+     * @param incarnations the incarnations of the starts {@code boot}, {@code boot - 1}, and so on; 0 for one that
+     *     failed before a peer could see it
      */
     public record OwnIncarnations(long boot, long settled, List<Long> incarnations) {
         /** A peer that has not seen this replica for so many starts cannot detect a rollback. */

@@ -28,7 +28,7 @@ public record BucketDigests(Bytes all) {
     /**
      * What a part of the tree holds, in short.
      *
-     * @param bytes of its entries as a snapshot writes them: two lengths, key and value of each
+     * @param bytes the size of its entries as a snapshot writes them: two lengths, key and value of each
      */
     record Digest(Bytes hash, long bytes) {}
 
@@ -70,7 +70,7 @@ public record BucketDigests(Bytes all) {
             return Hash.of(parts);
         }
 
-        /** Of all entries as a snapshot writes them; costs what the root costs, or nothing after it. */
+        /** The size of all entries as a snapshot writes them; costs what the root costs, or nothing after it. */
         static long bytes(Page[] pages) {
             StateDigest digest = new StateDigest();
             long sum = 0;

@@ -83,7 +83,10 @@ final class TreeDifference {
         }
     }
 
-    /** Of two items with the same first key, the higher one may contain the other. */
+    /**
+     * Whether {@code one} comes first. If both have the same first key, the higher item does, because it may contain
+     * the other.
+     */
     private static boolean precedes(Object one, Object other) {
         int order = Entries.compare(firstEntry(one), Entries.key(firstEntry(other)));
         return order == 0 ? height(one) > height(other) : order < 0;

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class BufferedWritesTest {
     private static final int KEYS = 700;
-    /** Of the roots after each batch of {@link #history}. Stored logs must give the same ones. */
+    /** The hash of the roots after each batch of {@link #history}. Stored logs must give the same ones. */
     private static final String ROOTS = "020cec6e4253471647e3a42709db505b542ccf18164c05dbc46dd37d8ae65211";
 
     private static Bytes key(int number) {

@@ -142,7 +142,7 @@ public final class Quotations {
         return text(o) + " (" + place(o) + ")";
     }
 
-    /** Those of "line", "index" and "time" that the file has. */
+    /** The fields "line", "index" and "time" of the call, as far as the file has them. */
     public Map<String, Long> call(Operation o) {
         return event(o.called(), o.interval().calledNanos());
     }

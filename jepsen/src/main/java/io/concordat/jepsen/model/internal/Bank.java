@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * start, so the first read decides that.
  *
  * @param total null when the first read decides it
- * @param accounts those that may hold money; null for any
+ * @param accounts the accounts that may hold money; null for any
  * @param overdrafts whether a balance may be negative
  * @param strict whether reads must also show exactly the transfers before them; Jepsen does not check that
  */

@@ -214,7 +214,7 @@ public final class CollectionModels {
             return cell;
         }
 
-        /** Of the odd {@link #FACTOR}, modulo 2^64. */
+        /** The inverse of the odd {@link #FACTOR}, modulo 2^64. */
         private static long inverse() {
             long x = FACTOR;
             for (int i = 0; i < 6; i++) {

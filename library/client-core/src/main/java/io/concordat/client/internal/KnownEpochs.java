@@ -21,7 +21,7 @@ public final class KnownEpochs {
     private volatile @Nullable Configuration newest;
 
     /**
-     * @param history of group 0, verified
+     * @param history the history of group 0, verified
      * @param limits reads the limits from the settings of a configuration
      */
     public KnownEpochs(EpochHistory history, Verifier verifier, Function<Configuration, Limits> limits) {

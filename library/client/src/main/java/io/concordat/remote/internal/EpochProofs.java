@@ -21,7 +21,7 @@ import java.util.function.Function;
 /**
  * The keys and rules by which receipts and evidence of each known epoch are verified.
  *
- * @param history of group 0; all groups have the same voters in an epoch
+ * @param history the history of group 0; all groups have the same voters in an epoch
  * @param protocols finds a protocol by its name
  */
 public record EpochProofs(

@@ -9,7 +9,7 @@ import java.util.List;
 /** The text of a receipt. It holds only numbers, hex digits and fixed names, so clients need no JSON library. */
 public final class ReceiptJson {
     public static final String FORMAT = "concordat-receipt/1";
-    /** Of the epochs after the first. It has one more field, with their certificates. */
+    /** The format for the epochs after the first. It has one more field, with their certificates. */
     public static final String WITH_EPOCHS = "concordat-receipt/2";
 
     private ReceiptJson() {}

@@ -185,7 +185,7 @@ public final class LimiterMessages {
         /** One grant for each share, in the order of the request. */
         record Renewed(List<Granted> grants) implements LimiterReply {
             /**
-             * @param kept of the tokens that the client still held; fewer when its reservation had ended
+             * @param kept the tokens that the client keeps of those it still held; fewer when its reservation had ended
              * @param added new tokens
              * @param retryAfterNanos time until one more token is available; -1 when no limit is stored for the name
              */

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * <p>Earlier replies would often allow a later end. They are not used, and neither is the cluster time that a request
  * has waited in a queue: the local clock may have lost time since, which would then lengthen the lease.
  *
- * @param surplusNanos that of the protocols which may have run since the sending
+ * @param surplusNanos the surplus of cluster time under the protocols which may have run since the sending
  */
 record LeaseStart(long sentNanos, double drift, LongSupplier surplusNanos) {
     /** The local time until which a lease of {@code clusterNanos} certainly lasts. */

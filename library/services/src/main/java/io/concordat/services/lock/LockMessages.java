@@ -55,7 +55,7 @@ public final class LockMessages {
         /**
          * Gives back one acquisition of a hold.
          *
-         * @param fence of the hold, so that a late release cannot end a later hold; 0: any
+         * @param fence the fence of the hold, so that a late release cannot end a later hold; 0: any
          * @param acquisition its number; 0: the last one
          */
         record Release(Bytes name, LockOwner owner, long fence, long acquisition) implements LockCommand {
@@ -302,13 +302,14 @@ public final class LockMessages {
     /**
      * The limits of the locks of one group. An acquisition beyond them is refused with BUSY.
      *
-     * @param nameBytes of the name of a lock
-     * @param labelBytes of the label of an owner
-     * @param holds of all locks together
-     * @param waiters of all locks together; what one client may have depends on how many are left
-     * @param waitersPerLock of one lock
+     * @param nameBytes the maximum length of the name of a lock
+     * @param labelBytes the maximum length of the label of an owner
+     * @param holds the maximum number of holds of all locks together
+     * @param waiters the maximum number of waiters of all locks together; what one client may have depends on how many
+     *     are left
+     * @param waitersPerLock the maximum number of waiters of one lock
      * @param levels how often one owner may take one lock again
-     * @param answerBytes of one page
+     * @param answerBytes the maximum size of one page
      */
     public record LockLimits(
             int nameBytes, int labelBytes, int holds, int waiters, int waitersPerLock, int levels, int answerBytes) {

@@ -110,7 +110,7 @@ public final class Authorities {
         return null;
     }
 
-    /** Of the keys. They are short, so they serve only for warnings. */
+    /** The fingerprints of the keys. They are short, so they serve only for warnings. */
     static List<Long> fingerprints(List<X509Certificate> certificates) {
         return certificates.stream()
                 .map(one -> Hash.of(Bytes.wrap(one.getPublicKey().getEncoded())))

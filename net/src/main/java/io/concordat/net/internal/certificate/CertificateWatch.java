@@ -41,7 +41,7 @@ public final class CertificateWatch {
         fronts.forEach(RenewedFiles::refresh);
     }
 
-    /** Of the certificates whose renewal is overdue, names the one that expires first. */
+    /** A warning that names the first certificate to expire among those whose renewal is overdue. */
     public Optional<String> warning() {
         return Expiry.mostUrgent(paths().flatMap(TrustPath::expiries), Instant.now());
     }

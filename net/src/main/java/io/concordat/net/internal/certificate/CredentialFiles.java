@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Where a process finds its {@link TlsCredentials}. Every error names the file and the cause.
  *
  * @param key null if it is in the file of the certificate
- * @param password of each of the other files that is encrypted
+ * @param password the file with the password of each of the other files that is encrypted
  */
 public record CredentialFiles(
         @Nullable Path certificate, @Nullable Path key, @Nullable Path authorities, @Nullable Path password) {

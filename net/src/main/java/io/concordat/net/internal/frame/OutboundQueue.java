@@ -26,8 +26,8 @@ public final class OutboundQueue {
     private static final int AT_ONCE = 256 << 10;
 
     /**
-     * Of a longer frame, only so much is handed over in one turn of the event loop. Encrypting all of it would hold up
-     * the heartbeats of other connections, and take as much memory again.
+     * The most bytes of a longer frame that are handed over in one turn of the event loop. Encrypting all of it would
+     * hold up the heartbeats of other connections, and take as much memory again.
      */
     private static final int SLICE = 1 << 20;
 

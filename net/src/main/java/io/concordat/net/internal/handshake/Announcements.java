@@ -25,7 +25,7 @@ public final class Announcements implements AutoCloseable {
     /** Behind NAT an announced address may be wrong, so it goes ahead of the name only for so long. */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Those of the nodes in this JVM. Its clients have the same outdated cache. */
+    /** The announcements of the nodes in this JVM. Its clients have the same outdated cache. */
     private static final Set<Announcements> OPEN = ConcurrentHashMap.newKeySet();
 
     private final Bytes cluster;

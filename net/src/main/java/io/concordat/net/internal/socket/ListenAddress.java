@@ -19,7 +19,7 @@ public final class ListenAddress {
 
     private ListenAddress() {}
 
-    /** Of several addresses of a name, the first that belongs to this host. Blocks for the lookup. */
+    /** The first address of a name that belongs to this host. Blocks for the lookup. */
     public static InetSocketAddress resolve(InetSocketAddress wanted, HostNames.Lookup lookup) {
         if (!wanted.isUnresolved()) {
             return wanted;

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * What all connections of a transport share: identity, trusted keys and limits.
  *
  * @param self our node number, 0 for a client
- * @param configuration of epoch 0
+ * @param configuration the configuration of epoch 0
  */
 public record Endpoint(
         int self,

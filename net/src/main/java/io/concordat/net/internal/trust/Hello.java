@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param key the public key that the sender claims; used only in an insecure cluster
  * @param epoch the newest one of the sender
  * @param address the IP address at which a node that dials listens; empty if it has not said so
- * @param release that of the sender, such as {@code 0.15.0}; empty before release 0.15
+ * @param release the release of the sender, such as {@code 0.15.0}; empty before release 0.15
  */
 public record Hello(
         int minVersion,

@@ -36,7 +36,7 @@ public final class GroupHistory {
     private final Set<HistorySpan> unreadable = new HashSet<>();
     private final Consumer<String> warnings;
 
-    /** Of the file that was read last, which may have been deleted since. */
+    /** The charter of the file that was read last, which may have been deleted since. */
     private @Nullable Configuration recent;
 
     /** {@code found}: in any order. */
@@ -120,7 +120,7 @@ public final class GroupHistory {
      * The last index up to {@code end} that may come from a log that was replaced; 0 for none. The hashes show that two
      * logs differ, but not since when, so all earlier entries are in doubt too. A gap can hide the difference.
      *
-     * @param hash of the entry {@code end} in the member's log; null without a log
+     * @param hash the hash of the entry {@code end} in the member's log; null without a log
      */
     public long lastDoubted(long end, @Nullable Hash hash) {
         ChainMatch withLog = ChainMatch.at(files, end, hash);
@@ -136,7 +136,7 @@ public final class GroupHistory {
             if (furthest != null
                     && (further ? ChainMatch.between(furthest, file) : ChainMatch.between(file, furthest))
                             == ChainMatch.DIFFERENT) {
-                // Of two files with the same index, either may be the real one.
+                // If two files have the same index, either may be the real one.
                 doubted = Math.max(doubted, first > furthest.indexes().last() ? first - 1 : last());
             }
             furthest = further ? file : furthest;
@@ -195,7 +195,7 @@ public final class GroupHistory {
         }
     }
 
-    /** Of the epochs that have a readable file, in order. */
+    /** The certificates of the epochs that have a readable file, in order. */
     public List<HandoverCertificate> certificates() {
         return epochs.keySet().stream()
                 .flatMap(epoch -> epoch(epoch).map(HistoryEpoch::certificate).stream())
@@ -209,7 +209,7 @@ public final class GroupHistory {
                 : epoch(epoch).map(HistoryEpoch::charter).orElse(null);
     }
 
-    /** That of the newest readable file. */
+    /** The epoch of the newest readable file. */
     public Optional<HistoryEpoch> newest() {
         return epochs.keySet().stream()
                 .sorted(Comparator.reverseOrder())

@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  * CRC32C of these fields. The {@link Operation}s follow, and zeros up to a multiple of eight bytes.
  *
  * @param number counts the writes of the store, from 1
- * @param offset of this header in its segment, because a disk may return the intact bytes of another location
- * @param length of the operations
- * @param digest of the operations' headers. A write that replaces a torn one has its number and its offset, so the
- *     operations of the two could otherwise be mixed
+ * @param offset the offset of this header in its segment, because a disk may return the intact bytes of another
+ *     location
+ * @param length the length of the operations
+ * @param digest the digest of the operations' headers. A write that replaces a torn one has its number and its offset,
+ *     so the operations of the two could otherwise be mixed
  */
 record Frame(long number, int offset, int length, int digest) {
     static final int HEADER_BYTES = 32;

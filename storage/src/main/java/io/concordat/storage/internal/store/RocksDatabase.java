@@ -73,7 +73,7 @@ final class RocksDatabase implements StoreDatabase {
     private final Set<Pinned> snapshots = ConcurrentHashMap.newKeySet();
     private final StoreCompactor compactor;
 
-    /** Those of the present version. The owner never writes while it takes a snapshot. */
+    /** The key gaps of the present version. The owner never writes while it takes a snapshot. */
     private final AtomicReference<KeyGaps> gaps = new AtomicReference<>(new KeyGaps());
 
     /** Its name in the cache. Never reused, so the entries of a closed database need not be removed. */

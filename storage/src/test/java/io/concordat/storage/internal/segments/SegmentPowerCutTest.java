@@ -144,7 +144,7 @@ class SegmentPowerCutTest {
     void S36_twoTornWritesInOnePlaceDoNotMakeAWholeOne() throws IOException {
         int first = UnreliableDisk.SECTOR - Frame.HEADER_BYTES - Operation.HEADER_BYTES;
         try (DrivenStore driven = new DrivenStore(folder)) {
-            // Of the first attempt only the later sectors arrive, and of the second attempt only the first sector.
+            // Only the later sectors of the first attempt arrive, and only the first sector of the second attempt.
             for (int attempt = 0; attempt < 2; attempt++) {
                 Change[] changes = {put(0, 1, first, attempt), put(0, 2, 100, attempt)};
                 driven.disk.operationsLeft = 1;

@@ -31,7 +31,7 @@ final class UnreliableDisk {
     /** The sectors that were written and not synced, each with what the disk holds there. */
     private final Map<Sector, byte[]> unsynced = new LinkedHashMap<>();
 
-    /** Those of a failed sync: readable, but no later sync writes them. */
+    /** The sectors of a failed sync: readable, but no later sync writes them. */
     private final Map<Sector, byte[]> dropped = new LinkedHashMap<>();
 
     private record Sector(Path file, long position) {}

@@ -46,7 +46,7 @@ final class SignedChanges {
         this.cluster = cluster;
     }
 
-    /** Those that {@code present} has not voided. */
+    /** The signed changes that {@code present} has not voided. */
     List<Signed> after(Configuration present) throws IOException {
         if (stored == null) {
             stored = read();

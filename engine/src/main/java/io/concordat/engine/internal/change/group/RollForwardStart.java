@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * begins with an older one, because readers of the store would then see its state go back.
  *
  * @param snapshot the newest stored state; null if it is older than that of the replica
- * @param charter of {@code epoch}; null if only the state itself can name it, as a base does
+ * @param charter the charter of {@code epoch}; null if only the state itself can name it, as a base does
  */
 record RollForwardStart(
         long epoch, LogTail position, long storeBytes, @Nullable Manifest snapshot, @Nullable Configuration charter) {}

@@ -26,7 +26,7 @@ final class IndexCheck implements Check {
     /** A new index has none, which saves a read for each row. */
     private final boolean hasStoredEntries;
 
-    /** @param number that of this index in {@code edits} */
+    /** @param number the number of this index in {@code edits} */
     IndexCheck(IndexSide side, EntryEdits edits, int number) {
         this.side = side;
         this.index = side.index();

@@ -14,7 +14,9 @@ import java.util.Objects;
  * @param membership as the state holds it
  */
 public record EndedState(FrozenGroup frozen, Membership membership, LogTail last) {
-    /** Of the base of the next epoch. Nothing in it may differ between members, so the pace begins anew. */
+    /**
+     * The metadata of the base of the next epoch. Nothing in it may differ between members, so the pace begins anew.
+     */
     public SnapshotWriter.WriteJob.Metadata metadata() {
         return new SnapshotWriter.WriteJob.Metadata(0, last.hash(), membership, SnapshotSchedule.Pace.NONE);
     }

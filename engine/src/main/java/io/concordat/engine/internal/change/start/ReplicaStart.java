@@ -58,7 +58,7 @@ public record ReplicaStart(
                 .orElseThrow(() -> new IllegalArgumentException("this node has no state machine for group " + id));
     }
 
-    /** Of the machines of a group; null if they have none. */
+    /** The durable store of the machines of a group; null if they have none. */
     public static @Nullable DurableStore store(HostSetup setup, int id) {
         HostedGroup group = group(setup, id);
         return new MachineSource(group.machines(), new MachineCalls(group.name()), false).store();

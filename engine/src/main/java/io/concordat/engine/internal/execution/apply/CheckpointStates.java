@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Hands over the states for a protocol's checkpoints, and says which may be signed. Confined to the applying loop. */
 public final class CheckpointStates {
     private final StateStanding standing;
-    /** Those of a replay that is yet to be compared. */
+    /** The postponed calls of {@link #reached} during a replay that is yet to be compared. */
     private final List<Runnable> held = new ArrayList<>();
     /** The last checkpoint of a rewritten state. The group may not reach a later one without this signature. */
     private long withheldAt;

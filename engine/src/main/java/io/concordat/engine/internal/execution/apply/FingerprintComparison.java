@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * is ahead looks up its own older value. One that is behind keeps the peer's until it reaches that index. Thread-safe.
  */
 final class FingerprintComparison {
-    /** Of each peer, to find an index that several of them have reported. */
+    /** The number of reports that are kept for each peer, to find an index that several of them have reported. */
     private static final int KEPT_REPORTS = 16;
 
     private static final int MILESTONE_BATCHES = 1_024;

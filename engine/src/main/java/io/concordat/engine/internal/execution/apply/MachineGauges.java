@@ -165,7 +165,7 @@ public final class MachineGauges {
         return stateBytes;
     }
 
-    /** Of the last executed batch. */
+    /** The cluster time of the last executed batch. */
     public long clusterNanos() {
         return clusterNanos;
     }

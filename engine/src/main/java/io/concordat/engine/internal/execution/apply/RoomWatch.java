@@ -124,7 +124,7 @@ public final class RoomWatch {
         return ofGroup;
     }
 
-    /** Of the limit that is nearest: that of the group, or that of a client key. */
+    /** The used share of the limit that is nearest: that of the group, or that of a client key. */
     public long usedPercent() {
         return Math.max(ofGroup.percent(), ofClient.percent());
     }

@@ -184,7 +184,7 @@ final class FormatsFile {
                                 && LayoutFormat.keeps(format.parts(), line.part, line.description));
     }
 
-    /** Of merged parts with one name, that notation has only one. */
+    /** The lines in the first notation, which has only one of several merged parts with the same name. */
     private static List<Line> inFirstNotation(List<Line> lines, List<Line> recorded) {
         Map<List<String>, List<Line>> merged = lines.stream()
                 .filter(line ->

@@ -44,7 +44,7 @@ public final class Printable {
         }
     }
 
-    /** Of a long value, the part where it begins to differ from {@code other}. */
+    /** The text of a value. A long one is cut to the part where it begins to differ from {@code other}. */
     private static String value(@Nullable Bytes value, @Nullable Bytes other) {
         if (value == null) {
             return "absent";

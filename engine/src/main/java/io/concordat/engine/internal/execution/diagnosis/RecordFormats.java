@@ -125,7 +125,7 @@ public final class RecordFormats {
     /**
      * Returns the lines that the file has from now on.
      *
-     * @param codec that of the test's client, if it has one. Requests and replies are then recorded too
+     * @param codec the codec of the test's client, if it has one. Requests and replies are then recorded too
      * @throws AssertionError with all mistakes
      */
     public synchronized List<String> compare(List<String> recorded, Codec.@Nullable Pair<?, ?> codec) {

@@ -34,7 +34,7 @@ public final class WriteTranscript extends WriteListener {
     private final boolean firstStart;
     private boolean opened;
     private boolean stopped;
-    /** Of the last command. It orders the lines of all members. */
+    /** The index of the last command. It orders the lines of all members. */
     private long index;
 
     /** {@code lines} returns whether it takes more. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class PackedChanges {
-    /** Of a change, its two {@code Bytes} and the headers of their arrays, with compressed references. */
+    /** The heap size of a change, its two {@code Bytes} and the headers of their arrays, with compressed references. */
     private static final int CHANGE_BYTES = 128;
 
     private static final int BATCH_BYTES = 68;

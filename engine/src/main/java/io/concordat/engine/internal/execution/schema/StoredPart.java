@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * A map, a queue of timers, a piece of another part or a family of maps, as one version of a machine has created it.
  *
- * @param name of a family, the prefix of its maps
- * @param place of a family, the scope around its maps
+ * @param name the name of the part; for a family, the prefix of its maps
+ * @param place the place of the part; for a family, the scope around its maps
  * @param version as in {@code Schema.Part}
  */
 public record StoredPart(

@@ -38,7 +38,7 @@ final class WatchedSpans<R> implements StateObserver {
     private boolean hasHadAttempts;
 
     /**
-     * @param scope of the machine's keys
+     * @param scope the scope of the machine's keys
      * @param everything contains all of those keys
      */
     WatchedSpans(View state, Bytes scope, SpanWatch<R> everything, Consumer<SpanWatch<R>> written) {

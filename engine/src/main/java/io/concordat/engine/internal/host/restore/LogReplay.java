@@ -98,7 +98,7 @@ public final class LogReplay {
      * @param newest the configuration of the log's epoch, or the one that the log has decided on
      * @param rewritten whether the code has produced another state than a quorum had confirmed
      * @param outvoted whether it may continue a state that has differed from that of a quorum
-     * @param schema of the code that has executed the log; null if it is not known
+     * @param schema the schema of the code that has executed the log; null if it is not known
      */
     public record Result(
             FrozenGroup state,

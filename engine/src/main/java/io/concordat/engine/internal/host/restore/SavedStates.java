@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public interface SavedStates {
     FrozenGroup of(GroupDefinition group) throws IOException;
 
-    /** That of the code which has written the state; null if it is not known. */
+    /** The schema of the code which has written the state; null if it is not known. */
     default @Nullable StoredSchema schema(GroupDefinition group) throws IOException {
         return null;
     }

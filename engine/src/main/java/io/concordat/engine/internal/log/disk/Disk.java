@@ -58,7 +58,7 @@ public interface Disk extends AutoCloseable {
      * if a restart repeats it. Never blocks or throws. Thread-safe.
      *
      * @param epochs ends with the epoch of the entry
-     * @param charter of that epoch; null in epoch 0
+     * @param charter the charter of that epoch; null in epoch 0
      */
     default void keep(EpochHistory epochs, @Nullable Configuration charter, LogEntry entry) {}
 

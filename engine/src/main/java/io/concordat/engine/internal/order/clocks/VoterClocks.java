@@ -64,7 +64,7 @@ final class VoterClocks {
         return heard.stream().allMatch(date::differsFrom);
     }
 
-    /** Of an even number of clocks, any value between the middle two is a median. This is the nearest to the own. */
+    /** With an even number of clocks, any value between the middle two is a median. This is the nearest to the own. */
     long median() {
         return Math.max(sorted[(sorted.length - 1) / 2], Math.min(own, sorted[sorted.length / 2]));
     }

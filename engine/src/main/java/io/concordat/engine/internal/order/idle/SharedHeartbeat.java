@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * One heartbeat for all quiescent groups of a node. Like the heartbeats that it replaces, it relies on the connection
  * and is not signed.
  *
- * @param digest of the states of the sender's quiescent groups; 0 if it has none
+ * @param digest the digest of the states of the sender's quiescent groups; 0 if it has none
  * @param held the digest of the receiver's states that the sender holds
  * @param states by group; left empty when the receiver holds them already
  */

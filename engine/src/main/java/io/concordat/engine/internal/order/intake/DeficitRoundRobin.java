@@ -54,7 +54,7 @@ final class DeficitRoundRobin<L extends DeficitRoundRobin.Flow> {
 
         abstract boolean isEmpty();
 
-        /** Of its next piece. It is not empty. */
+        /** The size of its next piece. Called only when it is not empty. */
         abstract long nextBytes();
     }
 

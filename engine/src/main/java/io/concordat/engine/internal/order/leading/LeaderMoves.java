@@ -45,8 +45,8 @@ public final class LeaderMoves {
     /**
      * At the leader: the member that should take over now, or 0.
      *
-     * @param wanted those that are wanted more than this one, the best first
-     * @param fit those that could lead now
+     * @param wanted the members that are wanted more than this one, the best first
+     * @param fit the members that could lead now
      */
     public int successor(List<Integer> wanted, List<Integer> fit, long waitNanos, long now) {
         unfitAt.keySet().retainAll(wanted);

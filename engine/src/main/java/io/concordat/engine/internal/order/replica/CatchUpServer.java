@@ -143,7 +143,7 @@ public final class CatchUpServer {
         }
     }
 
-    /** Of each kind of {@code request}, one per node is read at a time. */
+    /** Reads the answer to only one {@code request} of each kind per node at a time. */
     private void answerInTurn(int to, Class<? extends EpochMessage> request, Supplier<List<EpochMessage>> read) {
         members.peer(to).transfers.add(List.of(this, request), storage.readLoop, () -> {
             List<EpochMessage> answers = read.get();

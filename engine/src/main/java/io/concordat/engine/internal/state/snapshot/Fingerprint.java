@@ -16,7 +16,7 @@ public record Fingerprint(int part, long index, long value) implements SnapshotM
     public static final int KEYED_STATE = 0;
     public static final int OWN_STRUCTURE = 1;
 
-    /** Of the rules under which the replica executes epoch 0. They are equal at all indexes. */
+    /** The fingerprint of the rules under which the replica executes epoch 0. They are equal at all indexes. */
     public static final int FIRST_RULES = 2;
     /** The beginning of the state hash. It covers all parts, and the shape of the tree. */
     public static final int STATE_HASH = 3;

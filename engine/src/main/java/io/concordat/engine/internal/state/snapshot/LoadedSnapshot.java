@@ -46,7 +46,7 @@ public record LoadedSnapshot(Manifest manifest, MerkleState state, @Nullable Inp
         return new LoadedSnapshot(manifest, state, own, false);
     }
 
-    /** Of a snapshot that was verified before, so that a failure is a defect of the disk or the engine. */
+    /** Loads a snapshot that was verified before, so that a failure is a defect of the disk or the engine. */
     public static LoadedSnapshot load(SnapshotStore store, SnapshotId id) {
         Manifest manifest = store.manifest(id);
         if (manifest == null) {

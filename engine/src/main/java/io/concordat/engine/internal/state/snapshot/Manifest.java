@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * The content of a snapshot. Its encoding is canonical and depends on log and configuration alone, so that replicas
  * with equal state write equal manifests. Only the content of the chunks proves the state's root.
  *
- * @param term of the entry at {@code index}, and {@code hash} that entry's
+ * @param term the term of the entry at {@code index}, and {@code hash} that entry's
  * @param clusterNanos the cluster time of the state
  * @param own digest of the state machine's own structure, null when all state is keyed
- * @param store of the machine's durable store, whose checkpoint belongs to the snapshot; null if it has none
+ * @param store the summary of the machine's durable store, whose checkpoint belongs to the snapshot; null if it has
+ *     none
  */
 public record Manifest(
         long index,

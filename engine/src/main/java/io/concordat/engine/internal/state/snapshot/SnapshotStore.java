@@ -65,7 +65,7 @@ public final class SnapshotStore {
     enum Unlisted {
         /** One that has differed, for an operator. */
         ASIDE("aside-"),
-        /** That of the last orderly stop, for a start with changed code or a large state. */
+        /** The state of the last orderly stop, for a start with changed code or a large state. */
         SAVED("saved-");
 
         private final String prefix;

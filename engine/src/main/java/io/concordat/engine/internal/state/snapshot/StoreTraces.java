@@ -133,7 +133,7 @@ public final class StoreTraces {
      * This process begins to use a store.
      *
      * @param present its checkpoints, without the empty one
-     * @param unnamed those of them that no manifest names
+     * @param unnamed the checkpoints among them that no manifest names
      */
     synchronized void claim(List<String> present, List<String> unnamed, RunCounter runs) throws IOException {
         Set<String> own = read(OWN, Set.of());

@@ -40,7 +40,7 @@ final class BufferedDatabase {
     /** The state at the last commit, while the database holds later writes. */
     private @Nullable SharedSnapshot committed;
 
-    /** Of one key; null where it is absent. */
+    /** The stored and the present value of one key; null where it is absent. */
     private static final class Values {
         final @Nullable Bytes stored;
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * byte 1, two lengths of 32 bits, the key and the value.
  */
 public final class StoreContent extends InputStream {
-    /** Of a key or a value. */
+    /** The maximum size of a key or a value. */
     public static final int MAX_BYTES = 8 << 20;
 
     static final int ENTRY = 1;

@@ -53,7 +53,7 @@ public final class StorePurge {
     }
 
     /**
-     * Those of the present {@code checkpoints} that may have tables from before the purge. They hold deleted values,
+     * The present {@code checkpoints} that may have tables from before the purge. They hold deleted values,
      * and a start from one of them undoes the purge. Call it whenever {@link #reach} has returned true.
      */
     public synchronized Set<String> unpurged(Set<String> checkpoints) {

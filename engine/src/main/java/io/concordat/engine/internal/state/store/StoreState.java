@@ -324,7 +324,7 @@ public final class StoreState implements BatchedState, MoveTarget {
         return database.purgeProgress();
     }
 
-    /** Those of the present database. */
+    /** The purges of the present database. */
     public StorePurge purges() {
         return database.purge;
     }

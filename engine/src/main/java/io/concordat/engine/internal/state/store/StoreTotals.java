@@ -14,7 +14,7 @@ public final class StoreTotals {
     private long bytes;
     private @Nullable Summary summary;
 
-    /** Of an empty store. */
+    /** Creates the totals of an empty store. */
     public StoreTotals() {
         this(new StoreDigest(), 0);
     }

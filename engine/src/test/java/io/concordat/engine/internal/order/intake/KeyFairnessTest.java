@@ -124,7 +124,7 @@ class KeyFairnessTest {
         return entry;
     }
 
-    /** Of a new session. */
+    /** A bundle of a new session. */
     private Bundle bundle(String client, int commands) {
         Bundle.Identity from =
                 new Bundle.Identity(Bytes.wrap(new byte[16]), 0, Bundle.nonce(0, ++sessions), key(client));

@@ -59,7 +59,7 @@ class SnapshotFetchTest {
         private long storeDelay;
         private boolean forgedStore;
         private int asked;
-        /** Of its link; 0 for no limit. */
+        /** The bandwidth of its link; 0 for no limit. */
         private long bytesPerSecond;
 
         private long busyUntil;

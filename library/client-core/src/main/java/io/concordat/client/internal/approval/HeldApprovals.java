@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /** The approvals that at least a quorum reports, by node. No single report is believed under PBFT. */
 public record HeldApprovals(Configuration present, SortedMap<Integer, Approvals> byNode) {
-    /** Of one voter's signed changes that the others neither confirm nor refute. Each takes time to fetch. */
+    /** The limit on one voter's signed changes that the others neither confirm nor refute. Each takes time to fetch. */
     private static final int MOST_DOUBTFUL = 4;
 
     /** The changes that may have been signed, and those that an administrator has approved at a correct voter. */

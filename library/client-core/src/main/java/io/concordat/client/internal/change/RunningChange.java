@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * change of another administrator builds on that change. Confined to the client's loop.
  */
 public final class RunningChange {
-    /** Of cluster time. Statements of an abandoned change are useless afterwards. */
+    /** How long a change is valid, in cluster time. Statements of an abandoned change are useless afterwards. */
     private static final long VALID_NANOS = 60_000_000_000L;
     /** The expiry is computed again after this time. */
     private static final long TIME_USABLE_NANOS = 20_000_000_000L;
@@ -112,7 +112,7 @@ public final class RunningChange {
     private long tickedAt = Long.MIN_VALUE;
     private long comparedEpoch = -1;
     private @Nullable Configuration decided;
-    /** Of the last proposal. Evaluated only after the members have checked its settings. */
+    /** The consequences of the last proposal. Evaluated only after the members have checked its settings. */
     private Supplier<Consequences> consequences = () -> Consequences.NONE;
 
     /** What this key has approved. Other administrators may complete that change. */

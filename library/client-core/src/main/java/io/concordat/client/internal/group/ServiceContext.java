@@ -27,7 +27,7 @@ public final class ServiceContext {
         return new ServiceContext(client);
     }
 
-    /** Those of the newest epoch that the client knows. They can change, so do not keep them. */
+    /** The limits of the newest epoch that the client knows. They can change, so do not keep them. */
     public Limits limits() {
         return client.context.setup.limits();
     }

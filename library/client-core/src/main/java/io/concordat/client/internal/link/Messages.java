@@ -253,7 +253,8 @@ public final class Messages {
         /**
          * The answer to OPEN (1), CLOSE (2) or KEEP_ALIVE (3); {@code number} is {@code first_number} on the wire.
          *
-         * @param timeToLive of the session that is open now, in nanoseconds; 0 if the answer names none
+         * @param timeToLive the time to live of the session that is open now, in nanoseconds; 0 if the answer names
+         *     none
          */
         record Control(Bytes session, int kind, long number, long timeToLive, Failure failure) implements Answer {
             public Control(Bytes session, int kind, long number, Failure failure) {

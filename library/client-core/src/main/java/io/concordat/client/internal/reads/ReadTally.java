@@ -41,7 +41,7 @@ final class ReadTally {
         return equal >= quorum;
     }
 
-    /** Of the answer that a quorum has given. Less than half of a quorum is Byzantine. */
+    /** The position of the answer that a quorum has given. Less than half of a quorum is Byzantine. */
     long position() {
         List<Long> claims = Collections.max(positions.values(), Comparator.comparingInt(List::size));
         return VouchedIndex.of(claims, (claims.size() + 1) / 2).orElseThrow();

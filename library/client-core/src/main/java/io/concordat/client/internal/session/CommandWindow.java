@@ -164,7 +164,7 @@ final class CommandWindow {
         servedAt = moment;
     }
 
-    /** Of a command that was sent and has no result yet; otherwise 0. */
+    /** The timeout of a command that was sent and has no result yet; otherwise 0. */
     long timeoutOf(long number) {
         return number >= base && number < next ? at(number).timeout : 0;
     }

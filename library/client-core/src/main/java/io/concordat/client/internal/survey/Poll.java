@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 /** One question to several nodes, which does not wait long for the silent ones. Confined to the client's loop. */
 public final class Poll<T> {
     public final SortedMap<Integer, T> answers = new TreeMap<>();
-    /** Of all awaited nodes without an answer, and of others that have failed. */
+    /** The failures of all awaited nodes without an answer, and of others that have failed. */
     public final SortedMap<Integer, ClientException> failures = new TreeMap<>();
 
     private final Loop loop;

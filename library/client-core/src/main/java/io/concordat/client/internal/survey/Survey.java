@@ -36,14 +36,14 @@ import org.jspecify.annotations.Nullable;
  * What the members report at one moment.
  *
  * @param history the epochs that were known when they were asked
- * @param failures of the members without a report; WRONG_VERSION for one that cannot change
+ * @param failures the failures of the members without a report; WRONG_VERSION for one that cannot change
  */
 public record Survey(
         EpochHistory history, SortedMap<Integer, NodeReport> reports, SortedMap<Integer, ClientException> failures) {
     /**
      * Asks all members, and again if they prove a later epoch. Runs and completes on the loop.
      *
-     * @param learners those that are awaited like voters
+     * @param learners the learners that are awaited like voters
      */
     public static CompletableFuture<Survey> take(ClientCore client, long graceNanos, IntPredicate learners) {
         EpochHistory history = client.history();

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Of four members one may be Byzantine. The primary is the member that two others name. */
+/** One of four members may be Byzantine. The primary is the member that two others name. */
 class PrimaryFirstTest {
     private static final Bytes SESSION = Bytes.wrap(new byte[16]);
     private static final long SECOND = 1_000_000_000L;

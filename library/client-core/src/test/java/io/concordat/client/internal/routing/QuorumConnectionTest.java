@@ -10,7 +10,7 @@ import io.concordat.protocol.ProtocolFactory.ReplyRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Of four members one may be Byzantine. An answer counts when two members have sent it. */
+/** One of four members may be Byzantine. An answer counts when two members have sent it. */
 class QuorumConnectionTest {
     private static final Bytes SESSION = Bytes.wrap(new byte[16]);
 

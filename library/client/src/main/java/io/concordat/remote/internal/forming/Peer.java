@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * One entry of a list of peers.
  *
  * @param name empty only in the list of a client
- * @param address of its port for nodes
+ * @param address the address of its port for nodes
  */
 public record Peer(String name, HostAddress address) {
     private static final int MOST = 63;

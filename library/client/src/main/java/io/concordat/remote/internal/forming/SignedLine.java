@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * undamaged and that its author has the key, but not who that author is. Methods refuse with {@link ConfigRefused}.
  */
 public record SignedLine(List<String> words) {
-    /** Of the text around a line, such as a mail with its headers. */
+    /** The maximum length of the text around a line, such as a mail with its headers. */
     private static final int LONGEST_TEXT = 256 << 10;
 
     public static String write(LineKind kind, List<String> fields, Ed25519Key key) {

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 
 /** A recipe for bytes that {@link Slicer} follows. It refers to keys and values, and copies none. */
 public sealed interface Piece {
-    /** That of a sequence takes a pass over it. */
+    /** The number of bytes. For a sequence, computing it takes a pass over it. */
     long length();
 
     static Piece text(String text) {

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * may have any length and any bytes. Two descriptors never get one name.
  */
 final class Descriptors {
-    /** Of a longer value, patterns see so many bytes at either end. */
+    /** The number of bytes that patterns see at either end of a longer value. */
     private static final int VALUE_END = 256;
 
     private Descriptors() {}

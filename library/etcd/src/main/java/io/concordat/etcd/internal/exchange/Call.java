@@ -8,7 +8,7 @@ import java.util.function.Function;
  * One call of the API.
  *
  * @param method its name in gRPC: service, a slash, method
- * @param paths of the JSON gateway, after the version
+ * @param paths the paths of the JSON gateway, after the version
  * @param request an empty request
  * @param streams whether it may have more than one response
  */

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * heap is known before it is parsed.
  */
 public final class JsonRequests {
-    /** Of fields that are read. Protobuf parses no deeper. */
+    /** The maximum depth of fields that are read. Protobuf parses no deeper. */
     private static final int MAX_DEPTH = 100;
 
     private static final int MAX_QUOTED_CHARS = 200;

@@ -56,7 +56,7 @@ record CallHeaders(boolean needsLeader, Credentials credentials) {
         return known;
     }
 
-    /** Of several, the last one counts, as in etcd. */
+    /** The common name of the subject. If it has several, the last one counts, as in etcd. */
     private static String commonName(Principal subject) {
         String name = "";
         if (subject instanceof X500Principal x500) {

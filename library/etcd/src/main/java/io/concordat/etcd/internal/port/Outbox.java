@@ -66,7 +66,10 @@ final class Outbox {
         return !entries.isEmpty() && entries.element().lazy();
     }
 
-    /** Of the oldest response: the count of bytes written to the store at which its view keeps too much alive. */
+    /**
+     * The expiry of the oldest response: the count of bytes written to the store at which its view keeps too much
+     * alive.
+     */
     synchronized long expiry() {
         return entries.isEmpty() ? Long.MAX_VALUE : entries.element().expiry();
     }

@@ -28,7 +28,7 @@ final class TextSnapshot {
         this.store = store;
     }
 
-    /** That of an empty store has only empty lines. */
+    /** Whether a text snapshot begins with these bytes. The snapshot of an empty store has only empty lines. */
     static boolean begins(Bytes start) {
         String text = start.toUtf8();
         return text.startsWith("\n".repeat(32))

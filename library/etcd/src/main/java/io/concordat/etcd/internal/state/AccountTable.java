@@ -30,7 +30,7 @@ final class AccountTable {
     private static final Bytes USERS = Bytes.utf8("u");
     private static final Bytes ROLES = Bytes.utf8("r");
     private static final int MAX_BYTES = 4 << 20;
-    /** Of one user or role, which each change writes anew. */
+    /** The maximum size of the record of one user or role, which each change writes anew. */
     private static final int MAX_RECORD_BYTES = 256 << 10;
 
     private final KeyedState state;

@@ -27,7 +27,7 @@ public final class Accounts {
     /** The name of the user who cannot be deleted, and of the role that may do everything. */
     public static final String ROOT = "root";
 
-    /** Of a user or a role. */
+    /** The maximum length of the name of a user or a role. */
     public static final int MAX_NAME_BYTES = 256;
 
     public static final int SECRET_BYTES = 32;

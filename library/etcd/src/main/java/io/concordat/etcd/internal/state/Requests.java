@@ -43,7 +43,7 @@ public final class Requests {
         rules.checkDuplicates(txn);
     }
 
-    /** Of a write. Only the front checks it. */
+    /** Checks the size of a write. Only the front checks it. */
     public static void checkSize(MessageLite write) {
         if (write.getSerializedSize() > MAX_BYTES) {
             throw EtcdError.TOO_LARGE.exception();

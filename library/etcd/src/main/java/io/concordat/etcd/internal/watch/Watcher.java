@@ -20,7 +20,7 @@ final class Watcher {
     final boolean takesFragments;
     private final boolean puts;
     private final boolean deletes;
-    /** Of the store, when the watcher was created. */
+    /** The revision of the store, when the watcher was created. */
     final long createdAt;
 
     private final long compactedAtCreation;

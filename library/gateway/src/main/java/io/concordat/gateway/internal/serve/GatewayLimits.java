@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * What callers may make the gateway hold. docs/use/gateway.md states these numbers.
  *
- * @param connections those that have shown a token
+ * @param connections the number of connections that have shown a token
  * @param memoryBytes for all bodies, replies and events that are not small
  * @param head how long a connection may take to show a token
  * @param transfer how long a body may take to arrive, and a response to be read

@@ -16,7 +16,7 @@ final class GatewayParts {
     final SharedRoom longHeads = new SharedRoom(GatewayLimits.LONG_HEADS_BYTES);
     final SharedRoom connections;
     final SharedRoom streams;
-    /** Of all connections, with or without a token. */
+    /** The maximum number of all connections, with or without a token. */
     final int mostSockets;
 
     volatile boolean stopping;

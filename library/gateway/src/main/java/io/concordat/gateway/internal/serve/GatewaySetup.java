@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The choices for one gateway.
  *
  * @param tls null for none
- * @param timeout of a call that does not wait
+ * @param timeout the timeout of a call that does not wait
  */
 public record GatewaySetup(
         ServedMachines machines,

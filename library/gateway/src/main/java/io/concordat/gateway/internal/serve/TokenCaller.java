@@ -30,7 +30,7 @@ final class TokenCaller implements AutoCloseable {
     static final String ENDED = "the gateway is stopping, or the token was just revoked";
     private static final Duration SESSION = Duration.ofSeconds(60);
 
-    /** Of the token's file, to notice a change. */
+    /** The content of the token's file, to notice a change. */
     final String content;
 
     final String clusterId;

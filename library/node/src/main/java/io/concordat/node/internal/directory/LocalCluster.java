@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * administrator, and its groups. Members are numbered from 1, groups from 0.
  *
  * @param genesisEpoch 0, or 1 for a group of one that an earlier release has made
- * @param revision of the engine, in the first epoch
+ * @param revision the revision of the engine, in the first epoch
  */
 public record LocalCluster(
         Bytes id,

@@ -48,7 +48,7 @@ public record Vacancy(MemberAddress address, String name, int lost) {
         return new Vacancy(address, name, holder.node());
     }
 
-    /** That of the learner at this address which has not joined yet, else a new one. */
+    /** The number of the learner at this address which has not joined yet, else a new one. */
     public int number(Configuration next) {
         return next.roster().members().stream()
                 .filter(member -> isAt(member) && Invitation.isOpen(next, member.node()))

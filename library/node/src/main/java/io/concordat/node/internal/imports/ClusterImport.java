@@ -50,7 +50,8 @@ public final class ClusterImport {
     }
 
     /**
-     * @param layout of the new cluster. Unless it names the services, the one of the file is added to the usual ones
+     * @param layout the layout of the new cluster. Unless it names the services, the one of the file is added to the
+     *     usual ones
      * @param leastFloor as {@link ClusterRestore#floor}
      * @throws ConfigRefused if the file is damaged or an option is wrong; then nothing was written
      */

@@ -122,7 +122,7 @@ public final class MachineDeployment {
     /**
      * Refuses machines with which the nodes in {@code directory} could not start.
      *
-     * @param directory of a cluster or a node
+     * @param directory the directory of a cluster or a node
      * @return the newest configuration that it knows
      */
     public Configuration requireFit(Path directory) {

@@ -35,7 +35,7 @@ public final class MachineFolder {
     private final Path directory;
     private final Path folder;
 
-    /** @param directory of a node, a cluster or a client */
+    /** @param directory the directory of a node, a cluster or a client */
     public MachineFolder(Path directory) {
         this.directory = directory;
         this.folder = directory.resolve("machines");

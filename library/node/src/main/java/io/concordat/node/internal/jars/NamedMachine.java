@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One version of a state machine, as {@code --machine} or {@code --type} names it. Refusals are {@link ConfigRefused}.
  *
- * @param name of the group or the type
+ * @param name the name of the group or the type
  * @param code {@code CLASS} or {@code CLASS:VERSION}
  */
 public record NamedMachine(String name, boolean isType, String code, boolean onDisk) {

@@ -123,7 +123,7 @@ public final class NodeProcesses {
         return List.copyOf(homes.all().keySet());
     }
 
-    /** Those of {@link #nodes} that {@link #history} does not show as removed. */
+    /** The {@link #nodes} that {@link #history} does not show as removed. */
     public List<Integer> members() {
         EpochHistory history = history();
         Configuration newest = history.configuration();

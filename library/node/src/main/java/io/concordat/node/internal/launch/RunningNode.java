@@ -125,7 +125,7 @@ public final class RunningNode extends HostedNode {
      * As above.
      *
      * @param own {@code node.toml}, or settings that replace it
-     * @param machines of the groups that are not made of services
+     * @param machines the machines of the groups that are not made of services
      * @param customizer may change the parts of the node: tests make Byzantine nodes with it
      */
     public static RunningNode start(

@@ -38,7 +38,7 @@ public final class SingleMemberPorts {
     /**
      * Does nothing to a directory that has ports already. A crash leaves it as one kind or the other.
      *
-     * @return those of {@code settings} that belong to the node
+     * @return the entries of {@code settings} that belong to the node
      */
     public static SortedMap<String, String> open(
             Path home, String address, SortedMap<String, Supplier<StateMachine>> machines, Map<String, String> settings)

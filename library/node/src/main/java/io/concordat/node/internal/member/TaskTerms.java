@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a program has declared about a leader's task, and whether that suffices for a configuration.
  *
- * @param type of the groups, or null for the task of a single group
+ * @param type the type of the groups, or null for the task of a single group
  */
 record TaskTerms(@Nullable String type, boolean canResume) {
     /**

@@ -145,7 +145,7 @@ public final class MemberLogs {
         return file;
     }
 
-    /** That of the epoch that group 0 has entered. */
+    /** The configuration of the epoch that group 0 has entered. */
     public Configuration configuration() {
         return entered;
     }

@@ -41,7 +41,7 @@ public record ServiceDump(InputFile input, String service, DumpReader reader) {
         return null;
     }
 
-    /** That of the cluster which {@code init} would make. */
+    /** The configuration of the cluster which {@code init} would make. */
     public Configuration configuration(ClusterFile planned) throws IOException {
         if (planned.groups().size() > 1 || !planned.groups().get(0).services().contains(service)) {
             throw ConfigRefused.usage(

@@ -26,7 +26,7 @@ import java.util.List;
  *
  * @param at cluster time up to which {@code used} was counted
  * @param debt in tokens; 0 while {@code used} is 0
- * @param rules those of the command that has last used it
+ * @param rules the rules of the command that has last used it
  */
 public record Bucket(
         RateLimit limit, long used, long at, List<Reservation> reservations, long debt, BucketRules rules) {

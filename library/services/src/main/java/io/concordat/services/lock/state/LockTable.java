@@ -31,7 +31,7 @@ public final class LockTable {
     private static final int SESSION = 16;
     private static final int ANY = 64 << 10;
 
-    /** Of a hold, without the numbers of its acquisitions. */
+    /** The size of a hold, without the numbers of its acquisitions. */
     private static final int HOLD_BYTES = 44;
 
     private static final Bytes HOLDS = Bytes.utf8("h");

@@ -18,7 +18,7 @@ public final class FloodBundles {
     private long nextNumber = 1;
     private long invented;
 
-    /** @param nonce of the session for {@link #commands} */
+    /** @param nonce the nonce of the session for {@link #commands} */
     public FloodBundles(ColludingClient client, GroupContext context, Bytes nonce) {
         this.client = client;
         this.context = context;

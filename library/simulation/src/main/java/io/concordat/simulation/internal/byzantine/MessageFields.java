@@ -141,7 +141,7 @@ final class MessageFields {
                     return ByteReader.all(bundle.payload(), Change::decode);
                 }
             } catch (MalformedException e) {
-                return bundle.payload(); // of another attack; it goes on as an ordinary END
+                return bundle.payload(); // the payload of another attack; it goes on as an ordinary END
             }
             return bundle.kind() == Bundle.Kind.COMMANDS ? new Commands(bundle.payload()) : bundle.payload();
         }

@@ -186,7 +186,7 @@ public final class SimulatedClient {
         return members.get(random.below(members.size()));
     }
 
-    /** Those that {@code client} has heard of. A reader trusts the learner that it names. */
+    /** The correct learners that {@code client} has heard of. A reader trusts the learner that it names. */
     static List<Integer> correctLearners(SimulatedCluster cluster, ClientCore client) {
         return client.allMembers().stream()
                 .filter(node -> !client.nodes().contains(node) && !cluster.byzantine.contains(node))

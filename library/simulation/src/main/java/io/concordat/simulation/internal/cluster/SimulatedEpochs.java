@@ -20,7 +20,10 @@ public final class SimulatedEpochs {
 
     private final SimulatedCluster cluster;
     private final RandomSource random;
-    /** Of group 0, by their newest epoch. An epoch that correct nodes have learned together with a later one lacks. */
+    /**
+     * The histories of group 0, by their newest epoch. An epoch that correct nodes have learned together with a later
+     * one is missing.
+     */
     private final TreeMap<Long, EpochHistory> histories = new TreeMap<>();
     /** The newest epoch that has settled at each node. */
     private final TreeMap<Integer, Long> settledAt = new TreeMap<>();

@@ -70,7 +70,7 @@ public final class SimulatedNode {
     public final NodeClock clock;
     public final SimulatedDisk disk;
     public final NodeFiles files;
-    /** Of group 0. */
+    /** The monitor of group 0. */
     public final ReplicaMonitor monitor;
 
     private final List<ReplicaMonitor> monitors = new ArrayList<>();
@@ -151,7 +151,7 @@ public final class SimulatedNode {
         return machines.computeIfAbsent(group, id -> world.plan.machinesOfNewMember(Configurations.name(id)));
     }
 
-    /** That of group 0, if the seed has such stores. */
+    /** The keyed store of group 0, if the seed has such stores. */
     public Optional<SimulatedKeyedStore> keyedStore() {
         MemberMachines ofGroup = machines.get(SimulatedWorld.GROUP);
         return ofGroup != null && ofGroup.newest().get().durableStore() instanceof SimulatedKeyedStore store

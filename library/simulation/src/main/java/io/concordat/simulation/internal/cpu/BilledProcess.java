@@ -18,7 +18,7 @@ public final class BilledProcess implements ProcessCpu {
     private final Threads io = new Threads(1);
     private final Executor pool;
 
-    /** Of the task that runs now. */
+    /** The bill of the task that runs now. */
     private @Nullable Bill running;
 
     /** Whether that task is one of the I/O thread. */

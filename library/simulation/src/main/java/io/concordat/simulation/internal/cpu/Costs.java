@@ -6,7 +6,8 @@ import io.concordat.simulation.internal.time.ProcessCpu.Work;
  * How many nanoseconds of one core work takes.
  *
  * @param slowness 1 for a server with a warm JVM
- * @param commandNanos of the state machine; a user has measured them, so {@code slowness} does not apply
+ * @param commandNanos the nanoseconds that the state machine takes for a command; a user has measured them, so
+ *     {@code slowness} does not apply
  */
 public record Costs(int slowness, long commandNanos) {
     private static final long TASK_NANOS = 20_000;

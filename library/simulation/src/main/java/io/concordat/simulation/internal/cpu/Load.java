@@ -3,7 +3,7 @@ package io.concordat.simulation.internal.cpu;
 /**
  * The load of a busy seed.
  *
- * @param largeShare of the commands; these are padded to many kilobytes
+ * @param largeShare the share of the commands that are padded to many kilobytes
  * @param mild whether the only faults are those of the CPUs, at most {@link #MILD_SLOWDOWN} times slower
  */
 public record Load(int groups, double largeShare, boolean mild) {

@@ -26,7 +26,7 @@ final class FaultContext {
     final FaultCounts tally;
     private final List<InjectedFault> list = new ArrayList<>();
     private int faults;
-    /** Of the fault that runs now, else 0. */
+    /** The number of the fault that runs now, else 0. */
     private int number;
 
     private boolean over;

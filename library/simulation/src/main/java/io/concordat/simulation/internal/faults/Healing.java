@@ -237,7 +237,7 @@ public final class Healing {
         return cluster.correctNodes();
     }
 
-    /** Those of the newest epoch, if {@code node} runs the protocol in it. */
+    /** The replication invariants of the newest epoch, if {@code node} runs the protocol in it. */
     private Optional<ReplicationInvariants> replication(SimulatedNode node) {
         return node.monitor(group).replicationOf(cluster.epochs.newest().epochOf(group));
     }

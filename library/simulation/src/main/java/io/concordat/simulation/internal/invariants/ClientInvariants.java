@@ -182,7 +182,7 @@ public final class ClientInvariants {
      * Linearizability (Herlihy and Wing 1990), with the committed order as the witness: an operation comes after every
      * operation that was answered before it began.
      *
-     * @param order of the command, or {@link CommandPosition#afterBatch} for a read
+     * @param order the position of the command, or {@link CommandPosition#afterBatch} for a read
      */
     public void answered(Supplier<String> what, long begun, long order, boolean reads) {
         checks.require(

@@ -33,7 +33,7 @@ public final class HealthInvariants {
         return 2 * executed >= sent;
     }
 
-    /** Of the commands that were sent from {@code afterMillis} after the fault began. */
+    /** Checks that enough commands were executed, among those sent from {@code afterMillis} after the fault began. */
     public void quorumServes(long sent, long executed, long afterMillis) {
         checks.require(
                 isEnough(sent, executed),

@@ -69,7 +69,7 @@ public final class Invariants {
         }
     }
 
-    /** Of all epochs that a replica has begun, the oldest first. */
+    /** The replication invariants of all epochs that a replica has begun, the oldest first. */
     public Collection<ReplicationInvariants> replications() {
         return Collections.unmodifiableCollection(epochs.values());
     }

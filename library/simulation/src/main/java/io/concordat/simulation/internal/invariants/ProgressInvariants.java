@@ -46,7 +46,7 @@ public final class ProgressInvariants {
      * A member that waits for a later view, while most members work in an earlier one, is missing from all quorums.
      *
      * @param members the correct ones that run
-     * @param excused those that have lost state: they must not vote in the view of the others
+     * @param excused the members that have lost state: they must not vote in the view of the others
      */
     public void stand(SortedMap<Integer, Standing> members, Set<Integer> excused, long now, long longest) {
         members.forEach((node, own) -> {
@@ -78,7 +78,8 @@ public final class ProgressInvariants {
     /**
      * A replica executes the entry at {@code index}. A client may bundle a command anew, so commands are counted.
      *
-     * @param term of Raft, whose clients must send a new leader all that the old one has not answered; otherwise 0
+     * @param term the term under Raft, whose clients must send a new leader all that the old one has not answered;
+     *     otherwise 0
      */
     public void ordered(long index, long term, List<Bundle> bundles) {
         if (index <= orderedIndex) {
@@ -129,7 +130,7 @@ public final class ProgressInvariants {
      * any is still behind.
      *
      * @param executed the index of each correct member
-     * @param saturated those that had no CPU to spare since that call: the group does not wait for them
+     * @param saturated the members that had no CPU to spare since that call: the group does not wait for them
      */
     public boolean lagsShrink(SortedMap<Integer, Long> executed, Set<Integer> saturated) {
         long newest = executed.values().stream().max(Long::compare).orElse(0L);

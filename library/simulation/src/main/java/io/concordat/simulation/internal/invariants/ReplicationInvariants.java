@@ -48,7 +48,10 @@ public final class ReplicationInvariants {
     private final Map<Long, Bytes> roots;
     private final long boundaryIndex;
 
-    /** Of the state before the first entry of this epoch. Unlike the base, it has what {@code open} has written. */
+    /**
+     * The root of the state before the first entry of this epoch. Unlike the base, it has what {@code open} has
+     * written.
+     */
     private final Map<Long, Bytes> openedRoots = new TreeMap<>();
 
     private final SortedSet<Long> views = new TreeSet<>();

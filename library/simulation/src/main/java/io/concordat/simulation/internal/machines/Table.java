@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The table of one seed.
  *
  * @param rows how many there can be
- * @param meanBytes of a value
+ * @param meanBytes the mean size of a value
  * @param filled whether all rows exist before the first command
  * @param failing the share of its commands that throw after they have written. Only keyed homes can undo that
  * @param stateBytes the bound of the group's state

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Writes or removes consecutive rows. The reply is a checksum of what it has found there.
  *
  * @param flags any of the constants
- * @param seed of the values
+ * @param seed the seed of the values
  */
 record TableCommand(int flags, int first, int count, long seed) {
     static final int REMOVES = 1;

@@ -54,7 +54,7 @@ public final class ObservedChanges implements Changes.Listener {
         return next;
     }
 
-    /** That of the newest process. */
+    /** The feed of the newest process. */
     public ChangeFeed feed() {
         return Objects.requireNonNull(feed, "a run with listeners");
     }
@@ -108,7 +108,7 @@ public final class ObservedChanges implements Changes.Listener {
         lastGap = index;
     }
 
-    /** Those of the machine under test. {@code services}: whether the group has services too. */
+    /** The commands of the machine under test. {@code services}: whether the group has services too. */
     public static List<FeedInvariants.Executed> commandsOf(List<Changes.Change> changes, boolean services) {
         return changes.stream()
                 .filter(change -> !services || !PaddedCommands.isForService(change.command()))

@@ -86,7 +86,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
     private final TreeMap<Long, ObservedEpoch> epochs = new TreeMap<>();
 
     private @Nullable Protocol protocol;
-    /** Of the protocol that runs, or that ran last. */
+    /** The epoch of the protocol that runs, or that ran last. */
     private long epoch;
 
     private @Nullable HandoverStep step;

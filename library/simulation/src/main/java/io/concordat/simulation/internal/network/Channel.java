@@ -42,9 +42,9 @@ final class Channel implements Uplink.Sender {
     private final Executor socket;
     private final ArrayDeque<Frame> waiting = new ArrayDeque<>();
     private final ArrayDeque<Unsent> unsent = new ArrayDeque<>();
-    /** Of the frames that a thin link carries. */
+    /** The transit times of the frames that a thin link carries. */
     private final ArrayDeque<Transit> transits = new ArrayDeque<>();
-    /** Of the frame that a thin uplink carries. */
+    /** The transit time of the frame that a thin uplink carries. */
     private Transit leaving = new Transit(0, 0);
     /** For each frame of several packets that a thin link carries, the time from its first packet to its last. */
     private final ArrayDeque<Transit> partials = new ArrayDeque<>();

@@ -22,7 +22,7 @@ final class Uplink {
 
     /** A connection with bytes that wait for the uplink. */
     interface Sender {
-        /** Of all frames that wait. */
+        /** The remaining bytes of all frames that wait. */
         int bytesLeft();
 
         /** So many bytes have left. The sender asks for another turn if it has more. */

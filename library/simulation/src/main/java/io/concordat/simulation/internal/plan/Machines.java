@@ -38,7 +38,7 @@ public record Machines(int nodes, int clients, int groups, int others) {
         return machine + generation * KEY_GENERATION;
     }
 
-    /** Of group 0; {@code number} counts from 0. */
+    /** The machine of a client of group 0; {@code number} counts from 0. */
     public int client(int number) {
         return nodes + 1 + number;
     }
@@ -53,7 +53,7 @@ public record Machines(int nodes, int clients, int groups, int others) {
         return hostile() + group;
     }
 
-    /** Of the load of a busy seed; {@code number} counts from 0. */
+    /** The machine of a client of the load of a busy seed; {@code number} counts from 0. */
     public int clientOfLoad(int number) {
         return nodes + others - number;
     }

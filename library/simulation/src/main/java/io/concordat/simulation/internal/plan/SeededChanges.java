@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param kinds empty if the cluster stays in epoch 0
  * @param groups in epoch 0
  * @param idleGroups whether the groups beside group 0 have no load during the faults
- * @param revision of the engine in epoch 0; below the newest only where an administrator may upgrade
+ * @param revision the revision of the engine in epoch 0; below the newest only where an administrator may upgrade
  * @param ofTenants kinds that concern only some groups, and are asked for more often; empty in some seeds
  */
 public record SeededChanges(

@@ -40,7 +40,7 @@ public final class SimulationPlan implements Cloneable {
     /** The names of the first clients. */
     public List<String> callers = List.of();
 
-    /** Of a seed without changes that is not a busy one. */
+    /** The number of groups of a seed without changes that is not a busy one. */
     public int groups = 1;
 
     public long nanos = 20_000_000_000L;
@@ -58,7 +58,7 @@ public final class SimulationPlan implements Cloneable {
     public Set<CpuFault> cpuFaults = Set.of();
     public boolean cpuFaultsInEverySeed;
 
-    /** Of each node; 0 lets the seed choose. */
+    /** The number of cores of each node; 0 lets the seed choose. */
     public int cores;
 
     public long commandNanos;
@@ -72,7 +72,7 @@ public final class SimulationPlan implements Cloneable {
     /** By number; null for all. */
     public @Nullable Set<Integer> onlyFaults;
 
-    /** Those that the general adversary attacks, by name; null for all. */
+    /** The messages that the general adversary attacks, by name; null for all. */
     public @Nullable Set<String> onlyMessages;
 
     public boolean services;

@@ -16,7 +16,7 @@ public final class FaultTable {
     private static final long SLOW_SYNC_NANOS = 100_000_000;
     private static final int SLOW_CPU_FACTOR = 20;
 
-    /** Those that attack the service and not the safety. A flood of valid commands rightly takes a share. */
+    /** The behaviours that attack the service and not the safety. A flood of valid commands rightly takes a share. */
     private static final List<ByzantineKind> COMBINABLE = ByzantineKind.parse(
             "selectively-silent,slow-primary,censor,false-clock,hidden-certificate,old-bundles,false-complaints,"
                     + "replayed-complaints,late-proposals,stalled-proposals,late-quorums,late-views,padded-batches,"

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * A fault that never heals, with the cluster and the traffic in which it does the most harm.
  *
  * @param faulty the members that have it; member 1 is the first primary of the first group
- * @param behaviours of each of them; empty if they follow the protocol
+ * @param behaviours the behaviours of each of them; empty if they follow the protocol
  * @param onset what happens besides when the fault begins
  */
 public record LastingFault(

@@ -8,13 +8,13 @@ import java.util.List;
  * What the correct clients got while a fault lasted.
  *
  * @param perSecond the replies to all of them
- * @param percent of their replies a second before the fault
+ * @param percent that rate as a percentage of their replies per second before the fault
  * @param worstClientPercent the same for the client that has lost the most
  * @param failures commands that were refused, or whose outcome is unknown
  * @param views that have ended, in the group with the most
  * @param unplannedViews the same, without the turns of the rotation
  * @param peerBytes the most memory that a faulty member has occupied at a correct one
- * @param violations of the simulator's invariants
+ * @param violations the violations of the simulator's invariants
  */
 public record ServiceLevel(
         double perSecond,

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * What the correct clients send. None pauses between commands, because pauses would hide a longer latency.
  *
- * @param groups of the cluster; the clients use the first four at most
+ * @param groups the number of groups of the cluster; the clients use the first four at most
  * @param outstanding commands of each client
  * @param commandNanos that the state machine needs
  */

@@ -12,7 +12,7 @@ public interface ProcessCpu {
 
     /** What costs time besides the task itself. */
     enum Work {
-        /** Of a signature that is not cached. */
+        /** The check of a signature that is not cached. */
         CHECK,
         SIGNATURE,
         /** Sent, received or written to disk. */

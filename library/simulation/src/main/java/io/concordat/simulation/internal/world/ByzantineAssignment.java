@@ -31,7 +31,7 @@ public final class ByzantineAssignment {
 
     private final TreeMap<Integer, ByzantineBehaviour> behaviours = new TreeMap<>();
 
-    /** Those that also forge handovers. */
+    /** The behaviours of the nodes that also forge handovers. */
     private final TreeMap<Integer, ByzantineBehaviour> forgers = new TreeMap<>();
 
     private final ByzantineCounts tally = new ByzantineCounts();

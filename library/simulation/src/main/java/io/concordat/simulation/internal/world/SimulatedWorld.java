@@ -65,13 +65,13 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
     public final ByzantineAssignment byzantine;
     public final EpochInvariants decisions;
     public final CertificateInvariants certificates;
-    /** Of group 0. */
+    /** The invariants of group 0. */
     public final Invariants invariants;
 
     public final SimulatedNetwork network;
     public final FaultCounts tally = new FaultCounts();
     public final GroupContext context;
-    /** Of epoch 0: those of the plan, and what the seed chose. */
+    /** The settings of epoch 0: those of the plan, and what the seed chose. */
     final Settings settings;
 
     private final List<Invariants> groups = new ArrayList<>();

@@ -99,7 +99,7 @@ public final class FeatureProcess {
         }
     }
 
-    /** Of this process, the commands that it has run, and {@code servers}, without its JIT compilers. */
+    /** The CPU time of this process, the commands that it has run, and {@code servers}, without its JIT compilers. */
     private static long cpuNanos(List<Path> compilers, List<Path> servers) throws IOException {
         long ticks = ticks(Path.of("/proc/self"), 4);
         for (Path compiler : compilers) {

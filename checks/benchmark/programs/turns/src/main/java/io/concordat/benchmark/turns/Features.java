@@ -78,7 +78,7 @@ public final class Features {
                 : List.of(Plan.text("points").split(",", -1));
     }
 
-    /** Those that {@code --points} names, or all if it names none of them. */
+    /** The offered points that {@code --points} names, or all if it names none of them. */
     private static List<String> chosen(Stream<String> offered) {
         List<String> all = offered.distinct().toList();
         return Collections.disjoint(all, points())

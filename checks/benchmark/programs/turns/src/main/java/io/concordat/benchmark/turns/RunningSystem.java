@@ -183,7 +183,7 @@ final class RunningSystem {
         throw new IOException("a group of " + system.label + " has no leader");
     }
 
-    /** Of the nodes and the client together. */
+    /** The CPU time of the nodes and the client together. */
     long cpuNanos() {
         return nodesCpuNanos() + cpuNanos(clients);
     }
