@@ -9,10 +9,9 @@ module io.concordat.engine {
     exports io.concordat.engine to
             io.concordat.node,
             io.concordat.simulation;
-    exports io.concordat.engine.internal.change.epoch to
-            io.concordat.node,
+    exports io.concordat.engine.internal.clocks to
             io.concordat.simulation;
-    exports io.concordat.engine.internal.change.kept to
+    exports io.concordat.engine.internal.epoch.kept to
             io.concordat.node;
     exports io.concordat.engine.internal.execution to
             io.concordat.node,
@@ -27,6 +26,9 @@ module io.concordat.engine {
             io.concordat.node;
     exports io.concordat.engine.internal.execution.usage to
             io.concordat.node;
+    exports io.concordat.engine.internal.handover to
+            io.concordat.node,
+            io.concordat.simulation;
     exports io.concordat.engine.internal.host to
             io.concordat.node,
             io.concordat.simulation;
@@ -45,9 +47,7 @@ module io.concordat.engine {
             io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;
-    exports io.concordat.engine.internal.order.clocks to
-            io.concordat.simulation;
-    exports io.concordat.engine.internal.state.snapshot to
+    exports io.concordat.engine.internal.snapshot to
             io.concordat.node,
             io.concordat.simulation,
             io.concordat.storage;

@@ -1,9 +1,9 @@
 package io.concordat.storage;
 
 import io.concordat.api.DurableStore;
-import io.concordat.engine.internal.state.snapshot.Manifest;
-import io.concordat.engine.internal.state.snapshot.SnapshotStore;
-import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.engine.internal.state.store.ProgressStream;
 import io.concordat.engine.internal.state.store.StoreEntries;
 import io.concordat.engine.internal.state.store.StoreTotals;

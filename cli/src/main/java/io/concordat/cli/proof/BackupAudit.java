@@ -5,7 +5,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.change.internal.TrustedEpochs;
 import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.proof.Unproved.Part;
-import io.concordat.engine.internal.state.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.BackupFile;
 import io.concordat.node.internal.restore.BackupSnapshots;

@@ -22,11 +22,11 @@ import io.concordat.bytes.internal.Protobuf;
 import io.concordat.cli.gates.fixture.raft.CleanProtocol;
 import io.concordat.cli.gates.fixture.raft.ImpureProtocol;
 import io.concordat.cli.gates.fixture.storage.Wall;
-import io.concordat.engine.internal.change.group.GroupHost;
-import io.concordat.engine.internal.execution.apply.Applier;
+import io.concordat.engine.internal.apply.Applier;
+import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.host.HostedGroups;
 import io.concordat.engine.internal.host.ReplicaHost;
-import io.concordat.engine.internal.order.replica.Replica;
+import io.concordat.engine.internal.replica.Replica;
 import io.concordat.net.internal.text.SavedText;
 import io.concordat.platform.internal.LibraryJar;
 import io.concordat.text.internal.ControlCharacters;
@@ -116,13 +116,13 @@ class ArchitectureTest {
     void onlyTheClassesThatWireANodeAGroupOrAReplicaSeeAllParts() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("..host.wiring")
+                .resideOutsideOfPackage("..replica.wiring")
                 .and()
                 .doNotBelongToAnyOf(
                         ReplicaHost.class, HostedGroups.class, GroupHost.class, Replica.class, Applier.class)
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("..host.wiring")
+                .resideInAPackage("..replica.wiring")
                 .check(ours);
     }
 

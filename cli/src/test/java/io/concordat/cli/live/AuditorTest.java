@@ -16,7 +16,7 @@ import io.concordat.batch.Batch;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.cli.Ran;
-import io.concordat.engine.internal.state.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.Manifest;
 import io.concordat.error.StartRefused;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.EpochsFile;

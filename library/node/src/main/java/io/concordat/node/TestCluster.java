@@ -23,7 +23,7 @@ import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.config.internal.HostSettings;
-import io.concordat.engine.internal.state.snapshot.DamagedStateException;
+import io.concordat.engine.internal.snapshot.DamagedStateException;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;

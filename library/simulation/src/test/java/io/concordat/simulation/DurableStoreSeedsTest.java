@@ -8,7 +8,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.config.Settings;
-import io.concordat.engine.internal.state.snapshot.MemoryStore;
+import io.concordat.engine.internal.snapshot.MemoryStore;
 import io.concordat.pbft.PbftFactory;
 import io.concordat.raft.RaftFactory;
 import io.concordat.simulation.internal.machines.Table;

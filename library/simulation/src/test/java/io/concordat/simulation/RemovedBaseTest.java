@@ -4,7 +4,7 @@ import static io.concordat.simulation.ScriptedChanges.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.change.internal.parts.Revisions;
-import io.concordat.engine.internal.state.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;

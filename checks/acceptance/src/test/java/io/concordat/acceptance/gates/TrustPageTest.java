@@ -9,9 +9,9 @@ import io.concordat.batch.GroupContext;
 import io.concordat.batch.LogEntry;
 import io.concordat.change.Roster;
 import io.concordat.crypto.wire.EnvelopeWire;
-import io.concordat.engine.internal.change.epoch.EpochMessage;
-import io.concordat.engine.internal.order.clocks.ClockMessage;
-import io.concordat.engine.internal.state.snapshot.SnapshotMessage;
+import io.concordat.engine.internal.clocks.ClockMessage;
+import io.concordat.engine.internal.handover.EpochMessage;
+import io.concordat.engine.internal.snapshot.SnapshotMessage;
 import io.concordat.net.wire.HelloWire;
 import io.concordat.pbft.PbftMessage;
 import io.concordat.transport.Transport.PeerHello;
@@ -52,7 +52,7 @@ class TrustPageTest {
                         PeerHello.class,
                         Question.class,
                         ProofFrames.Reply.class,
-                        Class.forName("io.concordat.engine.internal.order.idle.SharedHeartbeat"))
+                        Class.forName("io.concordat.engine.internal.replica.idle.SharedHeartbeat"))
                 .forEach(this::records);
         Arrays.stream(Bundle.class.getDeclaredClasses())
                 .filter(type -> type.getSimpleName().equals("Fields"))

@@ -7,7 +7,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.bytes.MalformedException;
-import io.concordat.engine.internal.legacy.formats.FirstRevisionEntries;
+import io.concordat.engine.internal.state.legacy.FirstRevisionEntries;
 
 /**
  * The group's own entry in its state, covered by the state's root.

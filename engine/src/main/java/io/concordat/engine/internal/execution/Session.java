@@ -5,7 +5,7 @@ import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
-import io.concordat.engine.internal.legacy.formats.FirstRevisionEntries;
+import io.concordat.engine.internal.state.legacy.FirstRevisionEntries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.concordat.config.Limits;
 import io.concordat.engine.internal.execution.ReplyGroup.CachedReply;
 import io.concordat.engine.internal.execution.Session.KeyUse;
 import io.concordat.engine.internal.execution.Session.StateKeys;
-import io.concordat.engine.internal.legacy.formats.FirstRevisionEntries;
+import io.concordat.engine.internal.state.legacy.FirstRevisionEntries;
 import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.host;
 
-import io.concordat.engine.internal.change.group.GroupHost;
+import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.log.LogWriter;
-import io.concordat.engine.internal.state.snapshot.StoreTraces;
+import io.concordat.engine.internal.snapshot.StoreTraces;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package io.concordat.engine.internal.host;
 
 import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
-import io.concordat.engine.internal.change.group.GroupHost;
-import io.concordat.engine.internal.change.kept.NodeStorage;
+import io.concordat.engine.internal.epoch.kept.NodeStorage;
+import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.text.internal.Logs;

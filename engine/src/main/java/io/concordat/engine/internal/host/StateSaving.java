@@ -2,8 +2,8 @@ package io.concordat.engine.internal.host;
 
 import io.concordat.api.Condition;
 import io.concordat.change.internal.settings.ReplaySettings;
-import io.concordat.engine.internal.change.group.GroupHost;
-import io.concordat.engine.internal.order.replica.Replica;
+import io.concordat.engine.internal.group.GroupHost;
+import io.concordat.engine.internal.replica.Replica;
 import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.text.internal.Logs;
 import java.util.ArrayDeque;

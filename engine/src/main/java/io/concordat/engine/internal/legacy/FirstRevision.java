@@ -6,7 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.engine.internal.execution.SessionRules;
-import io.concordat.engine.internal.legacy.formats.FirstRevisionEntries;
+import io.concordat.engine.internal.state.legacy.FirstRevisionEntries;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,6 @@
 package io.concordat.engine.internal.log;
 
 import io.concordat.bytes.Bytes;
-import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
 import io.concordat.engine.internal.log.disk.Completion.Awaited;
 import io.concordat.engine.internal.log.disk.Disk;

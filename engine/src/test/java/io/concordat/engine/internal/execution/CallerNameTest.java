@@ -19,6 +19,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.legacy.OldEpochRules;
+import io.concordat.engine.internal.log.ExecutionRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

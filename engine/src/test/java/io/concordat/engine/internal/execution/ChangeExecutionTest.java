@@ -23,7 +23,7 @@ import io.concordat.change.internal.HandoverCertificate;
 import io.concordat.change.internal.Proposal;
 import io.concordat.change.internal.Ready;
 import io.concordat.config.Limits;
-import io.concordat.engine.internal.change.epoch.TestEpochs;
+import io.concordat.engine.internal.handover.TestEpochs;
 import io.concordat.engine.internal.legacy.OldEpochRules;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.protocol.LogWrite.LogTail;

@@ -16,6 +16,7 @@ import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.GroupMachine.Applied;
 import io.concordat.engine.internal.legacy.OldEpochRules;
+import io.concordat.engine.internal.log.ExecutionRules;
 import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.List;

@@ -25,7 +25,7 @@ import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.execution.UserMachine.ApplyFailedException;
 import io.concordat.engine.internal.legacy.OldEpochRules;
-import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.UncheckedIOException;

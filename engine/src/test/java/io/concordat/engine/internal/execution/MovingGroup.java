@@ -9,7 +9,7 @@ import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.engine.internal.legacy.OldEpochRules;
-import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.engine.internal.state.store.StoreState;
 import io.concordat.machine.internal.MachineOnDisk;
 import java.util.List;

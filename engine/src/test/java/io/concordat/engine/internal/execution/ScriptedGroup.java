@@ -16,7 +16,7 @@ import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
 import io.concordat.engine.internal.legacy.OldEpochRules;
-import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.machine.internal.MachineOnDisk;
 import java.time.Duration;
 import java.time.Instant;

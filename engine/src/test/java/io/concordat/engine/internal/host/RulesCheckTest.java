@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.host;
 
-import static io.concordat.engine.internal.order.replica.ContractNode.CLIENT;
-import static io.concordat.engine.internal.order.replica.ContractNode.MAIN;
+import static io.concordat.engine.internal.replica.ContractNode.CLIENT;
+import static io.concordat.engine.internal.replica.ContractNode.MAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,14 +16,14 @@ import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.config.Limits;
-import io.concordat.engine.internal.execution.ExecutionRules;
 import io.concordat.engine.internal.execution.GroupMachine;
 import io.concordat.engine.internal.legacy.OldEpochRules;
+import io.concordat.engine.internal.log.ExecutionRules;
 import io.concordat.engine.internal.log.RecordLog;
 import io.concordat.engine.internal.log.RecordLog.LogSetup;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.log.disk.InMemoryDisk;
-import io.concordat.engine.internal.order.replica.ContractNode;
+import io.concordat.engine.internal.replica.ContractNode;
 import io.concordat.protocol.LogWrite.RecordOp;
 import java.time.Duration;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Limits;
 import io.concordat.engine.conformance.DrivenLoop;
-import io.concordat.engine.internal.change.epoch.TestEpochs;
+import io.concordat.engine.internal.handover.TestEpochs;
 import io.concordat.engine.internal.log.RecordLog.LogSetup;
 import io.concordat.engine.internal.log.RecordLog.OpenedLog;
 import io.concordat.engine.internal.log.disk.InMemoryDisk;

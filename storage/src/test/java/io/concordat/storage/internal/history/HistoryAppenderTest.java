@@ -1,6 +1,6 @@
 package io.concordat.storage.internal.history;
 
-import static io.concordat.engine.internal.change.epoch.TestEpochs.CLUSTER;
+import static io.concordat.engine.internal.handover.TestEpochs.CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Batch;
@@ -11,7 +11,7 @@ import io.concordat.batch.LogEntry.LogChain;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.engine.internal.change.epoch.TestEpochs;
+import io.concordat.engine.internal.handover.TestEpochs;
 import io.concordat.engine.internal.log.RecordFormat;
 import io.concordat.engine.internal.log.RecordFormat.StoredRecord;
 import io.concordat.engine.internal.log.disk.Completion.Awaited;

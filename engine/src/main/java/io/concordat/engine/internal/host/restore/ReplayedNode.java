@@ -4,7 +4,7 @@ import io.concordat.change.Configuration;
 import io.concordat.change.GroupDefinition;
 import io.concordat.change.internal.EpochHistory;
 import io.concordat.config.Settings;
-import io.concordat.engine.internal.change.kept.SchemaFile;
+import io.concordat.engine.internal.epoch.kept.SchemaFile;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.execution.schema.MachineSchema;
 import io.concordat.engine.internal.execution.schema.MisreadState;

@@ -1,15 +1,15 @@
 package io.concordat.engine.internal.host.restore;
 
 import io.concordat.api.View;
-import io.concordat.engine.internal.execution.health.StateStanding;
+import io.concordat.engine.internal.health.StateStanding;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.engine.internal.log.disk.StorageException;
-import io.concordat.engine.internal.state.snapshot.DamagedSnapshotException;
-import io.concordat.engine.internal.state.snapshot.LoadedSnapshot;
-import io.concordat.engine.internal.state.snapshot.LoadedSnapshot.SnapshotStart;
-import io.concordat.engine.internal.state.snapshot.Manifest;
-import io.concordat.engine.internal.state.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.DamagedSnapshotException;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot;
+import io.concordat.engine.internal.snapshot.LoadedSnapshot.SnapshotStart;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
 import io.concordat.error.internal.Advice;
 import io.concordat.protocol.LogStart;
 import io.concordat.protocol.LogWrite.LogTail;

@@ -6,7 +6,7 @@ import io.concordat.batch.GroupContext;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Limits;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.execution.health.Conditions;
+import io.concordat.engine.internal.health.Conditions;
 import io.concordat.engine.internal.log.EpochRecords;
 import io.concordat.engine.internal.order.peers.EnrolledKeys;
 import io.concordat.error.ErrorCode;

@@ -2,7 +2,7 @@ package io.concordat.engine.internal.order.intake;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.config.Limits;
-import io.concordat.engine.internal.execution.health.GroupCounters;
+import io.concordat.engine.internal.health.GroupCounters;
 import io.concordat.error.ErrorCode;
 import io.concordat.pacing.internal.Budget;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.concordat.engine.internal.order.intake;
 
 import io.concordat.batch.Bundle;
+import io.concordat.engine.internal.loops.ReplicaLoop;
 import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
-import io.concordat.engine.internal.order.loops.ReplicaLoop;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;

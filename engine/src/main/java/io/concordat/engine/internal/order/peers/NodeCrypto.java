@@ -5,7 +5,7 @@ import io.concordat.change.internal.EpochHistory;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Verifier;
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.change.epoch.EpochHost;
+import io.concordat.engine.internal.handover.EpochHost;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 

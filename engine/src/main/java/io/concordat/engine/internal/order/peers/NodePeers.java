@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.order.peers;
 
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.order.loops.InlineTime;
+import io.concordat.engine.internal.loops.InlineTime;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;

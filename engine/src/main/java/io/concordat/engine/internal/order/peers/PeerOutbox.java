@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.order.peers;
 
 import io.concordat.crypto.Signer;
-import io.concordat.engine.internal.order.loops.SerialExecutor;
+import io.concordat.engine.internal.loops.SerialExecutor;
 import io.concordat.protocol.Message;
 import io.concordat.transport.Frame;
 import io.concordat.transport.Transport;

@@ -1,9 +1,9 @@
 package io.concordat.engine.internal.order.peers;
 
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.order.loops.InlineTime;
-import io.concordat.engine.internal.order.loops.SerialExecutor;
-import io.concordat.engine.internal.state.snapshot.TransferQueue;
+import io.concordat.engine.internal.loops.InlineTime;
+import io.concordat.engine.internal.loops.SerialExecutor;
+import io.concordat.engine.internal.snapshot.TransferQueue;
 import io.concordat.pacing.internal.Budget;
 import io.concordat.pacing.internal.PeerAccount;
 import io.concordat.runtime.HostRuntime;

@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.order.peers;
 
-import io.concordat.engine.internal.order.loops.SerialExecutor;
+import io.concordat.engine.internal.loops.SerialExecutor;
 import io.concordat.transport.Transport.Lane;
 import java.util.ArrayDeque;
 import java.util.EnumMap;

@@ -1,7 +1,7 @@
 package io.concordat.engine.internal.order.peers;
 
-import io.concordat.engine.internal.order.loops.InlineTime;
-import io.concordat.engine.internal.order.loops.SerialExecutor;
+import io.concordat.engine.internal.loops.InlineTime;
+import io.concordat.engine.internal.loops.SerialExecutor;
 import io.concordat.pacing.internal.Budget;
 import io.concordat.transport.Transport.PeerReceiver.Flow;
 import java.util.concurrent.Executor;

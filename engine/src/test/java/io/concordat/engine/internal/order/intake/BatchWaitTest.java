@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.batch.Bundle;
 import io.concordat.batch.LogEntry;
-import io.concordat.engine.internal.order.replica.ContractNode;
-import io.concordat.engine.internal.order.replica.FakeClient;
-import io.concordat.engine.internal.order.replica.StepStage;
+import io.concordat.engine.internal.replica.ContractNode;
+import io.concordat.engine.internal.replica.FakeClient;
+import io.concordat.engine.internal.replica.StepStage;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.concordat.batch.internal.Work;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.config.Limits;
-import io.concordat.engine.internal.execution.health.GroupCounters;
+import io.concordat.engine.internal.health.GroupCounters;
 import io.concordat.engine.internal.order.intake.WaitingClients.Entry;
 import io.concordat.pacing.internal.Budget;
 import io.concordat.transport.wire.ClientWire;

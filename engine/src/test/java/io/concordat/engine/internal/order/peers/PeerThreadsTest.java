@@ -3,7 +3,7 @@ package io.concordat.engine.internal.order.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordat.engine.internal.order.loops.SerialExecutor;
+import io.concordat.engine.internal.loops.SerialExecutor;
 import io.concordat.transport.Transport.Lane;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

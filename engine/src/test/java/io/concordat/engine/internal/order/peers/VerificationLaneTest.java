@@ -2,8 +2,8 @@ package io.concordat.engine.internal.order.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.engine.internal.order.loops.InlineTime;
-import io.concordat.engine.internal.order.loops.SerialExecutor;
+import io.concordat.engine.internal.loops.InlineTime;
+import io.concordat.engine.internal.loops.SerialExecutor;
 import io.concordat.pacing.internal.Budget;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.transport.Transport.PeerReceiver.Flow;

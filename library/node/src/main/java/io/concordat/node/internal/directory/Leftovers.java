@@ -1,7 +1,7 @@
 package io.concordat.node.internal.directory;
 
 import io.concordat.change.Configuration;
-import io.concordat.engine.internal.state.snapshot.StoreTraces;
+import io.concordat.engine.internal.snapshot.StoreTraces;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ClusterFile.GroupEntry;
 import io.concordat.files.ConfigRefused;

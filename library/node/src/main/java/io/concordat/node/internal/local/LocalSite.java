@@ -14,7 +14,7 @@ interface LocalSite {
 
     void store(EpochHistory history) throws IOException;
 
-    /** As {@link io.concordat.engine.internal.change.epoch.EpochHost#raiseFormat}. */
+    /** As {@link io.concordat.engine.internal.handover.EpochHost#raiseFormat}. */
     default void raiseFormat() throws IOException {}
 
     default Supplier<StateMachine> watched(GroupDefinition group, Supplier<StateMachine> machines) {

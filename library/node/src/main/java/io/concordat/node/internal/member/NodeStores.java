@@ -1,7 +1,7 @@
 package io.concordat.node.internal.member;
 
 import io.concordat.api.StateMachine;
-import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.machine.internal.MachineOnDisk;
 import io.concordat.node.RocksDbStore;
 import io.concordat.node.RocksDbStores;

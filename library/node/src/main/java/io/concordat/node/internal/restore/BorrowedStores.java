@@ -2,9 +2,9 @@ package io.concordat.node.internal.restore;
 
 import io.concordat.api.DurableStore;
 import io.concordat.change.GroupDefinition;
-import io.concordat.engine.internal.state.snapshot.Manifest;
-import io.concordat.engine.internal.state.snapshot.SnapshotStore;
-import io.concordat.engine.internal.state.snapshot.StoreCheckpoints;
+import io.concordat.engine.internal.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.SnapshotStore;
+import io.concordat.engine.internal.snapshot.StoreCheckpoints;
 import io.concordat.engine.internal.state.store.ProgressStream;
 import io.concordat.engine.internal.state.store.StoreEntries;
 import io.concordat.files.NodeFile;

@@ -9,7 +9,7 @@ import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.log.disk.Disk;
 import io.concordat.engine.internal.log.disk.InMemoryDisk;
 import io.concordat.engine.internal.log.disk.StorageException;
-import io.concordat.engine.internal.state.snapshot.ForeignSnapshot;
+import io.concordat.engine.internal.snapshot.ForeignSnapshot;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.BackupFile;
 import io.concordat.files.ClusterFile;

@@ -5,7 +5,7 @@ import io.concordat.change.GroupDefinition;
 import io.concordat.engine.internal.host.restore.LogSurvey;
 import io.concordat.engine.internal.log.StoredLog;
 import io.concordat.engine.internal.log.disk.StorageException;
-import io.concordat.engine.internal.state.snapshot.Manifest;
+import io.concordat.engine.internal.snapshot.Manifest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

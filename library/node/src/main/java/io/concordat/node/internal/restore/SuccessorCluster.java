@@ -19,7 +19,7 @@ import io.concordat.change.internal.parts.Threshold;
 import io.concordat.config.Settings;
 import io.concordat.crypto.Signer;
 import io.concordat.crypto.Signer.Ed25519Signer;
-import io.concordat.engine.internal.change.kept.SchemaFile;
+import io.concordat.engine.internal.epoch.kept.SchemaFile;
 import io.concordat.engine.internal.execution.Restoration;
 import io.concordat.engine.internal.execution.schema.StoredSchema;
 import io.concordat.engine.internal.host.restore.RestoredGroup;

@@ -1,7 +1,7 @@
 package io.concordat.simulation.internal.byzantine;
 
 import io.concordat.engine.HostSetup;
-import io.concordat.engine.internal.order.clocks.ClockMessage.ClockAnswer;
+import io.concordat.engine.internal.clocks.ClockMessage.ClockAnswer;
 import io.concordat.protocol.Event;
 import io.concordat.simulation.internal.byzantine.ByzantineReplica.Behaviour;
 import io.concordat.simulation.internal.byzantine.TamperingTransport.Changes;

@@ -2,7 +2,7 @@ package io.concordat.simulation.internal.monitor;
 
 import io.concordat.bytes.MalformedException;
 import io.concordat.crypto.Verifier.BadSignatureException;
-import io.concordat.engine.internal.change.epoch.EpochMessage;
+import io.concordat.engine.internal.handover.EpochMessage;
 import io.concordat.pbft.PbftMessage.NewView;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.protocol.Message;

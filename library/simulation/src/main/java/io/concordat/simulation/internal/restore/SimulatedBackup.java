@@ -12,7 +12,7 @@ import io.concordat.client.internal.change.Administration;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.engine.internal.execution.FrozenGroup;
 import io.concordat.engine.internal.host.restore.SavedStates;
-import io.concordat.engine.internal.state.snapshot.ForeignSnapshot;
+import io.concordat.engine.internal.snapshot.ForeignSnapshot;
 import io.concordat.protocol.SnapshotMark.SnapshotId;
 import java.io.IOException;
 import java.util.ArrayList;

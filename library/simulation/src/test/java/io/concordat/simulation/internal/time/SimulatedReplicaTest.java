@@ -1,7 +1,7 @@
 package io.concordat.simulation.internal.time;
 
-import io.concordat.engine.internal.order.replica.ContractNode;
-import io.concordat.engine.internal.order.replica.ReplicaContract;
+import io.concordat.engine.internal.replica.ContractNode;
+import io.concordat.engine.internal.replica.ReplicaContract;
 import io.concordat.runtime.HostRuntime;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.simulation.internal.time.SimulatedRuntime.NodeClock;

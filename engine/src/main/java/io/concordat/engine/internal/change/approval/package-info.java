@@ -1,5 +1,0 @@
-/** What a member does with the approvals of administrators. */
-@NullMarked
-package io.concordat.engine.internal.change.approval;
-
-import org.jspecify.annotations.NullMarked;

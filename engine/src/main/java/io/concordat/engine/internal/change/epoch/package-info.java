@@ -1,5 +1,0 @@
-/** The parts of a handover that need no running replica: messages, learners, catching up, and what a node provides. */
-@NullMarked
-package io.concordat.engine.internal.change.epoch;
-
-import org.jspecify.annotations.NullMarked;

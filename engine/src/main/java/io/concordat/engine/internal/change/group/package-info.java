@@ -1,5 +1,0 @@
-/** One group from epoch to epoch: ending an epoch, getting the next state, and replacing the replica. */
-@NullMarked
-package io.concordat.engine.internal.change.group;
-
-import org.jspecify.annotations.NullMarked;

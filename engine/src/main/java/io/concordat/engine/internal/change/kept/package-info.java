@@ -1,5 +1,0 @@
-/** The log and the snapshots that a group keeps from epoch to epoch, also for members that are behind. */
-@NullMarked
-package io.concordat.engine.internal.change.kept;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** With which state, log and facts a replica begins its epoch. */
-@NullMarked
-package io.concordat.engine.internal.change.start;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The loop that executes committed batches, answers clients, takes snapshots and compares states. */
-@NullMarked
-package io.concordat.engine.internal.execution.apply;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What a member has found out about its own state of a group, and what it may therefore do with that state. */
-@NullMarked
-package io.concordat.engine.internal.execution.health;
-
-import org.jspecify.annotations.NullMarked;

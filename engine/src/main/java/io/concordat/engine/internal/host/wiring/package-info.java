@@ -1,5 +1,0 @@
-/** The parts of a node and of a group. Only the classes that wire a node, a group or a replica may use this package. */
-@NullMarked
-package io.concordat.engine.internal.host.wiring;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The threads of a node, and which group runs on which of them. */
-@NullMarked
-package io.concordat.engine.internal.order.loops;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package io.concordat.engine.internal.order.replica;
-
-class ThreadReplicaTest extends ReplicaContract {
-    @Override
-    protected ContractNode.Stage stage() {
-        return new ThreadStage();
-    }
-}

@@ -1,0 +1,8 @@
+package io.concordat.engine.internal.replica;
+
+class ThreadReplicaTest extends ReplicaContract {
+    @Override
+    protected ContractNode.Stage stage() {
+        return new ThreadStage();
+    }
+}
