@@ -1,9 +1,7 @@
 package io.concordat.api;
 
-import io.concordat.api.internal.EngineCall;
 import io.concordat.api.internal.WholeText;
-import io.concordat.bytes.ByteWriter;
-import io.concordat.bytes.Bytes;
+import io.concordat.api.internal.timers.DateQueue;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -21,34 +19,14 @@ import java.util.function.Consumer;
  * <p>While any timer waits, an idle group writes an empty batch every five seconds to learn the date.
  */
 public final class DateTimers {
-    // These values and the layout decide the replicated state, so no release may change them.
-    /** An idle group records its time this often while any timer waits, so longer sleeps would save few entries. */
-    private static final long LONGEST_SLEEP_MILLIS = 5_000;
-
-    private static final long SLEEP_WITHOUT_DATE_MILLIS = 500;
+    /** It decides the replicated state, so no release may change it. */
     private static final int MOST_PER_BATCH = 1_000;
-    private static final long NANOS_PER_MILLI = 1_000_000;
-    static final long NO_DATE = Long.MIN_VALUE;
 
-    /** The last reading of both clocks: u64 cluster time, u64 date in milliseconds or {@link #NO_DATE}. */
-    private static final Bytes READING = Bytes.utf8("r");
-
-    private static final Instant EARLIEST = Instant.ofEpochMilli(Long.MIN_VALUE);
-    private static final Instant NEVER = Instant.ofEpochMilli(Long.MAX_VALUE);
-
-    private final KeyedState own;
-
-    /** Its deadlines are milliseconds since 1970. */
-    final TimerQueue timers;
+    private final DateQueue queue;
 
     /** {@code name} must be the same in every version of the machine. A map or other timers may have the same name. */
     public DateTimers(KeyedState state, String name) {
-        this(state, name, Codec.UTF8);
-    }
-
-    DateTimers(KeyedState state, String name, Codec<?> keys) {
-        this.own = PartScope.DATE_TIMERS.in(state, name);
-        this.timers = new TimerQueue(own, name, keys);
+        this.queue = new DateQueue(state, name, Codec.UTF8);
     }
 
     /**
@@ -56,21 +34,16 @@ public final class DateTimers {
      * has passed, the timer runs in the next batch.
      */
     public void set(String key, Instant date) {
-        timers.set(WholeText.utf8(key), millis(date));
-    }
-
-    static long millis(Instant date) {
-        Instant bounded = date.isBefore(EARLIEST) ? EARLIEST : date.isAfter(NEVER) ? NEVER : date;
-        return bounded.plusNanos(NANOS_PER_MILLI - 1).toEpochMilli();
+        queue.timers.set(WholeText.utf8(key), DateQueue.millis(date));
     }
 
     /** Returns whether the key had a timer. */
     public boolean cancel(String key) {
-        return timers.cancel(WholeText.utf8(key));
+        return queue.timers.cancel(WholeText.utf8(key));
     }
 
     public Optional<Instant> date(String key) {
-        OptionalLong millis = timers.deadline(WholeText.utf8(key));
+        OptionalLong millis = queue.timers.deadline(WholeText.utf8(key));
         return millis.isPresent() ? Optional.of(Instant.ofEpochMilli(millis.getAsLong())) : Optional.empty();
     }
 
@@ -79,30 +52,7 @@ public final class DateTimers {
      * Long#MAX_VALUE} if there is no timer.
      */
     public long nextDeadline() {
-        long first = timers.earliest();
-        if (first == Long.MAX_VALUE) {
-            return Long.MAX_VALUE;
-        }
-        Bytes reading = own.get(READING);
-        return reading == null
-                ? 0
-                : Math.min(nextLook(reading.u64(0)), reading.u64(0) + sleepNanos(reading.u64(Long.BYTES), first));
-    }
-
-    /** At the same cluster times for all sets of timers, so that they share their entries. */
-    private static long nextLook(long readNanos) {
-        long period = LONGEST_SLEEP_MILLIS * NANOS_PER_MILLI;
-        return (readNanos / period + 1) * period;
-    }
-
-    /** Never 0, because the engine would then call {@link #expire} again within the same batch. */
-    private static long sleepNanos(long readMillis, long firstMillis) {
-        if (readMillis == NO_DATE) {
-            return SLEEP_WITHOUT_DATE_MILLIS * NANOS_PER_MILLI;
-        }
-        return firstMillis <= readMillis
-                ? 1
-                : Math.min(firstMillis - readMillis, LONGEST_SLEEP_MILLIS) * NANOS_PER_MILLI;
+        return queue.nextDeadline();
     }
 
     /**
@@ -114,24 +64,13 @@ public final class DateTimers {
         if (nextDeadline() > due.clusterNanos()) {
             return;
         }
-        long millis = readDate(due);
-        if (millis != NO_DATE) {
-            timers.expire(KeyRange.all().limit(MOST_PER_BATCH), () -> millis, action);
+        long millis = queue.readDate(due);
+        if (millis != DateQueue.NO_DATE) {
+            queue.timers.expire(KeyRange.all().limit(MOST_PER_BATCH), () -> millis, action);
         }
     }
 
-    /** Stores both clocks, from which {@link #nextDeadline} follows, and returns the date. */
-    long readDate(Expiry due) {
-        long millis = due.hasDate() ? due.date().toEpochMilli() : NO_DATE;
-        Bytes reading = new ByteWriter(2 * Long.BYTES)
-                .u64(due.clusterNanos())
-                .u64(millis)
-                .toBytes();
-        EngineCall.of(due).writeUnnoticed(() -> own.put(READING, reading));
-        return millis;
-    }
-
     public long count() {
-        return timers.count();
+        return queue.timers.count();
     }
 }

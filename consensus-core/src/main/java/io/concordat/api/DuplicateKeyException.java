@@ -4,7 +4,7 @@ package io.concordat.api;
 public final class DuplicateKeyException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
-    DuplicateKeyException(String message) {
+    public DuplicateKeyException(String message) {
         super(message);
     }
 }

@@ -1,5 +1,6 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.index.StoredIndex;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

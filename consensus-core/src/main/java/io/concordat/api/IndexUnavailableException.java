@@ -7,7 +7,7 @@ package io.concordat.api;
 public final class IndexUnavailableException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    IndexUnavailableException(String message) {
+    public IndexUnavailableException(String message) {
         super(message);
     }
 }

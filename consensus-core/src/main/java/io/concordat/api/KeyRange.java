@@ -1,5 +1,6 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.Keys;
 import io.concordat.api.internal.WholeText;
 import io.concordat.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +76,7 @@ public final class KeyRange {
 
     /** Without {@code key} and those above it. */
     public KeyRange before(Bytes key) {
-        return isBelowEnd(key) ? new KeyRange(start, key, limit, reversed, boundedByText) : this;
+        return Keys.isBelowEnd(this, key) ? new KeyRange(start, key, limit, reversed, boundedByText) : this;
     }
 
     public KeyRange before(String key) {
@@ -141,10 +142,6 @@ public final class KeyRange {
 
     boolean isBoundedByText() {
         return boundedByText;
-    }
-
-    boolean isBelowEnd(Bytes key) {
-        return end == null || key.compareTo(end) < 0;
     }
 
     /** What all keys of the range begin with, as far as the bounds show it. */

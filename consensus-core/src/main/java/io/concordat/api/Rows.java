@@ -1,8 +1,12 @@
 package io.concordat.api;
 
 import io.concordat.api.internal.AnswerSize;
+import io.concordat.api.internal.Keys;
 import io.concordat.api.internal.LayoutFormat;
 import io.concordat.api.internal.Schema;
+import io.concordat.api.internal.rows.Cursors;
+import io.concordat.api.internal.rows.RowSource;
+import io.concordat.api.internal.rows.Selection;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.parts.Revisions;
 import java.util.ArrayList;
@@ -28,39 +32,14 @@ public sealed class Rows<I, V> permits Index {
     /** A caller that asks for more means all rows, and might not notice that its page has ended early. */
     private static final int MOST_ROWS_OF_A_PART = 100_000;
 
-    private final Source<I, V> source;
+    private final RowSource<I, V> source;
     private final Selection selection;
 
-    /** The stored entries behind a selection. */
-    interface Source<I, V> {
-        /** The same in every version, and different for the maps and indexes of one machine. */
-        String name();
-
-        Codec<I> keys();
-
-        /** The state of the map. */
-        KeyedState state();
-
-        /** The entries of one encoded key. */
-        KeyRange rangeOf(Bytes key);
-
-        /** Throws {@link IndexUnavailableException} if they are not complete. */
-        View entries();
-
-        /** The key and the stored value of the row behind an entry, as {@code rows} has them. */
-        Map.Entry<Bytes, Bytes> rowOf(Bytes key, Bytes value, View rows);
-
-        V decode(Bytes row, Bytes stored);
-
-        /** The bytes that this version writes for a value; 0 if it can only read it. */
-        int lengthOf(V value);
-    }
-
-    Rows(Source<I, V> source) {
+    Rows(RowSource<I, V> source) {
         this(source, Selection.ALL);
     }
 
-    private Rows(Source<I, V> source, Selection selection) {
+    private Rows(RowSource<I, V> source, Selection selection) {
         this.source = source;
         this.selection = selection;
         if (selection.isCrossed() && isChecked() && mayRefuse()) {

@@ -1,11 +1,19 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.CheckedCodec;
+import io.concordat.api.internal.Keys;
 import io.concordat.api.internal.Mistake;
 import io.concordat.api.internal.PartCodecs;
 import io.concordat.api.internal.ReadableState;
 import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.api.internal.WholeText;
+import io.concordat.api.internal.index.IndexBuild;
+import io.concordat.api.internal.index.IndexScopes;
+import io.concordat.api.internal.index.IndexSteps;
+import io.concordat.api.internal.index.MapIndexes;
+import io.concordat.api.internal.index.StoredIndex;
+import io.concordat.api.internal.rows.MapRows;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import java.util.AbstractMap;

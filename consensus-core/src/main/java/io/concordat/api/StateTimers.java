@@ -3,6 +3,7 @@ package io.concordat.api;
 import io.concordat.api.internal.Mistake;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.api.internal.WholeText;
+import io.concordat.api.internal.timers.TimerQueue;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 

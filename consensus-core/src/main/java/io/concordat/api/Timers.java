@@ -1,7 +1,11 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.Keys;
 import io.concordat.api.internal.PartCodecs;
 import io.concordat.api.internal.Schema;
+import io.concordat.api.internal.timers.DateQueue;
+import io.concordat.api.internal.timers.DueTimers;
+import io.concordat.api.internal.timers.TimerQueue;
 import io.concordat.bytes.Bytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,7 +67,7 @@ public final class Timers<K> {
      */
     public void at(K key, Instant date, Expiry context) {
         Instant earliest = context.hasDate() && date.isBefore(context.date()) ? context.date() : date;
-        set.atDate(encoded(key), DateTimers.millis(earliest));
+        set.atDate(encoded(key), DateQueue.millis(earliest));
     }
 
     /** Returns whether the key had a timer. */

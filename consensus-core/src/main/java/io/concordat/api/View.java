@@ -1,5 +1,6 @@
 package io.concordat.api;
 
+import io.concordat.api.internal.Keys;
 import io.concordat.bytes.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,18 +30,18 @@ public interface View extends AutoCloseable {
             scan(
                     range.commonPrefix(),
                     range.start(),
-                    (key, value) -> range.isBelowEnd(key) && visitor.visit(key, value) && --left[0] > 0);
+                    (key, value) -> Keys.isBelowEnd(range, key) && visitor.visit(key, value) && --left[0] > 0);
             return;
         }
         Deque<Map.Entry<Bytes, Bytes>> last = new ArrayDeque<>();
         scan(range.commonPrefix(), range.start(), (key, value) -> {
-            if (range.isBelowEnd(key)) {
+            if (Keys.isBelowEnd(range, key)) {
                 last.addFirst(Map.entry(key, value));
             }
             if (last.size() > range.limit()) {
                 last.removeLast();
             }
-            return range.isBelowEnd(key);
+            return Keys.isBelowEnd(range, key);
         });
         for (Map.Entry<Bytes, Bytes> entry : last) {
             if (!visitor.visit(entry.getKey(), entry.getValue())) {
