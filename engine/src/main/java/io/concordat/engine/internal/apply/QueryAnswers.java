@@ -41,7 +41,7 @@ final class QueryAnswers {
 
     /** Answers from the state at {@code index} or later. */
     void answerAt(long index, List<PendingReads.Read> queries, GroupMachine machine) {
-        if (machine.appliedIndex() >= index && !machine.timersAreLate()) {
+        if (machine.appliedIndex() >= index) {
             answer(queries, machine);
         } else {
             waiting.computeIfAbsent(index, i -> new ArrayList<>()).addAll(queries);
@@ -53,7 +53,7 @@ final class QueryAnswers {
         if (readers != null) {
             readers.limitPinnedHeap();
         }
-        while (!waiting.isEmpty() && !machine.timersAreLate() && waiting.firstKey() <= machine.appliedIndex()) {
+        while (!waiting.isEmpty() && waiting.firstKey() <= machine.appliedIndex()) {
             answer(waiting.pollFirstEntry().getValue(), machine);
         }
     }

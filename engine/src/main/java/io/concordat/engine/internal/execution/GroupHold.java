@@ -46,7 +46,7 @@ final class GroupHold {
         if (last == null) {
             return List.of();
         }
-        store(HoldStatus.NONE);
+        store(HoldStatus.NONE.stoppedAt(status.stoppedNanos()));
         try {
             EpochEnd end = EpochEnd.read(state);
             return end != null && end.next().digest().equals(last.hold().next())
@@ -57,10 +57,14 @@ final class GroupHold {
         }
     }
 
-    /** Before a batch at {@code now}: whether it runs no timers, and so no commands either. */
-    boolean batchBegins(long now) {
+    /**
+     * Before a batch at {@code now}: whether it runs no timers, and so no commands either.
+     *
+     * @param waitsForDate whether the batch leaves due timers to the next one anyway, as the first of an epoch does
+     */
+    boolean batchBegins(long now, boolean waitsForDate) {
         boolean held = status.holdsAt(now);
-        if (!held && status.stoppedNanos() != 0) {
+        if (!held && !waitsForDate && status.stoppedNanos() != 0) {
             store(status.stoppedAt(0));
         }
         return held;

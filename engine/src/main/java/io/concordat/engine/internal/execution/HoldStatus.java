@@ -51,8 +51,11 @@ public record HoldStatus(
     }
 
     void write(KeyedState state) {
-        if (certificate == null) {
+        if (certificate == null && stoppedNanos == 0) {
             state.remove(KEY);
+        } else if (certificate == null) {
+            // The epoch of the hold has ended, and no batch has run the timers yet.
+            state.put(KEY, new ByteWriter(Long.BYTES).u64(stoppedNanos).toBytes());
         } else {
             ByteWriter out = certificate
                     .encode(new ByteWriter(512))
@@ -68,6 +71,8 @@ public record HoldStatus(
         Bytes stored = state.get(KEY);
         if (stored == null) {
             return NONE;
+        } else if (stored.length() == Long.BYTES) {
+            return NONE.stoppedAt(stored.u64(0));
         }
         ByteReader in = new ByteReader(stored);
         Hold.Certificate certificate = Hold.Certificate.decode(in);

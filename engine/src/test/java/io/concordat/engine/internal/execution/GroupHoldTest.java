@@ -76,13 +76,25 @@ class GroupHoldTest {
         Hold.Certificate all = signed(900, 1, 2, 3, 4);
         execute(1, 1, new Vote(Vote.holding(7), all), 90);
         execute(1, 2, new Vote(Vote.holding(7), all), 100);
-        assertThat(hold.batchBegins(200)).isTrue();
+        assertThat(hold.batchBegins(200, false)).isTrue();
         execute(1, 1, new Vote(Vote.ending(9), null), 200);
         execute(1, 2, new Vote(Vote.ending(9), null), 200);
         assertThat(hold.timeOfMachine(200)).isEqualTo(100);
 
-        assertThat(hold.batchBegins(210)).isFalse();
+        assertThat(hold.batchBegins(210, false)).isFalse();
         assertThat(hold.timeOfMachine(210)).isEqualTo(210);
+    }
+
+    @Test
+    void theTimeOfQueriesStandsStillThroughTheUndatedFirstBatchOfAnEpoch() throws MalformedException {
+        execute(0, 9, new HoldEntry.Begin(signed(900, 1, 2, 3, 4)), 100);
+        hold.epochBegins();
+        assertThat(hold.batchBegins(140, true)).isFalse();
+
+        GroupHold restarted = new GroupHold(state);
+        assertThat(restarted.timeOfMachine(140)).isEqualTo(100);
+        assertThat(restarted.batchBegins(141, false)).isFalse();
+        assertThat(new GroupHold(state).status()).isEqualTo(HoldStatus.NONE);
     }
 
     @Test
