@@ -22,7 +22,6 @@ import io.concordat.bytes.internal.Protobuf;
 import io.concordat.cli.gates.fixture.raft.CleanProtocol;
 import io.concordat.cli.gates.fixture.raft.ImpureProtocol;
 import io.concordat.cli.gates.fixture.storage.Wall;
-import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.group.GroupHost;
 import io.concordat.engine.internal.host.HostedGroups;
 import io.concordat.engine.internal.host.ReplicaHost;
@@ -118,8 +117,7 @@ class ArchitectureTest {
                 .that()
                 .resideOutsideOfPackage("..replica.wiring")
                 .and()
-                .doNotBelongToAnyOf(
-                        ReplicaHost.class, HostedGroups.class, GroupHost.class, Replica.class, Applier.class)
+                .doNotBelongToAnyOf(ReplicaHost.class, HostedGroups.class, GroupHost.class, Replica.class)
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("..replica.wiring")

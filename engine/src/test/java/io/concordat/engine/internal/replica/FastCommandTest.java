@@ -18,6 +18,7 @@ import io.concordat.change.internal.Handover;
 import io.concordat.config.Limits;
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.apply.Applier;
+import io.concordat.engine.internal.apply.ApplyListener;
 import io.concordat.engine.internal.health.GroupCounters;
 import io.concordat.engine.internal.log.disk.InMemoryDisk;
 import io.concordat.engine.internal.order.intake.Backpressure;
@@ -308,7 +309,7 @@ class FastCommandTest {
         }
     }
 
-    static final class Unheard implements Applier.Listener {
+    static final class Unheard implements ApplyListener {
         @Override
         public void ended(Handover handover, Configuration next) {}
 

@@ -2,6 +2,8 @@ package io.concordat.engine.internal.replica;
 
 import io.concordat.engine.HostSetup;
 import io.concordat.engine.internal.apply.Applier;
+import io.concordat.engine.internal.apply.ApplyListener;
+import io.concordat.engine.internal.apply.ApplyParts;
 import io.concordat.engine.internal.epoch.kept.NodeStorage;
 import io.concordat.engine.internal.epoch.start.OpenedGroup;
 import io.concordat.engine.internal.epoch.start.ReplicaEpoch;
@@ -32,7 +34,8 @@ final class OpenedParts {
         start = opened.start();
     }
 
-    Applier applier(Routes routes, Applier.Listener listener) {
-        return new Applier(new ReplicaEpoch(start, parts.node.epochs), parts, start, routes, listener);
+    Applier applier(Routes routes, ApplyListener listener) {
+        return new Applier(new ApplyParts(
+                new ReplicaEpoch(start, parts.node.epochs), parts.forApplying(), start, routes, listener));
     }
 }

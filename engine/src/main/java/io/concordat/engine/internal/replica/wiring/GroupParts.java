@@ -2,6 +2,7 @@ package io.concordat.engine.internal.replica.wiring;
 
 import io.concordat.api.Condition;
 import io.concordat.engine.HostSetup;
+import io.concordat.engine.internal.apply.ApplyParts;
 import io.concordat.engine.internal.epoch.kept.GroupStorage;
 import io.concordat.engine.internal.epoch.kept.KeptSnapshots;
 import io.concordat.engine.internal.epoch.start.FirstEpochPeers;
@@ -65,6 +66,12 @@ public final class GroupParts {
         this.storage = new GroupStorage(node.storage, opened, snapshots);
         storage.store.importOn(task -> loops.of("store").execute(task));
         storage.store.checkpoints().warnThrough(message -> health.conditions.warn(Condition.OTHER_LOG, message));
+    }
+
+    public ApplyParts.Lasting forApplying() {
+        ApplyParts.Shared shared = new ApplyParts.Shared(
+                node.setup, node.buffers, node.readers, node.usage, node.loops.inlineTime, node.crypto.verifier);
+        return new ApplyParts.Lasting(shared, storage, health, loops, peers, localReads, waits, runs);
     }
 
     /** The group was removed from the cluster. Its late tasks may fail from now on, and that does not stop the node. */
