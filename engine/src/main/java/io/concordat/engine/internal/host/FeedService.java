@@ -1,11 +1,7 @@
 package io.concordat.engine.internal.host;
 
-import io.concordat.bytes.ByteReader;
 import io.concordat.bytes.Bytes;
-import io.concordat.bytes.MalformedException;
-import io.concordat.bytes.internal.Protobuf;
 import io.concordat.change.internal.EpochHistory;
-import io.concordat.change.internal.NodeOperations;
 import io.concordat.change.internal.RemovedGroup;
 import io.concordat.config.Limits;
 import io.concordat.engine.HostSetup;
@@ -15,9 +11,6 @@ import io.concordat.error.ErrorCode;
 import io.concordat.feed.internal.FeedPage;
 import io.concordat.feed.internal.FeedQuestion;
 import io.concordat.runtime.HostRuntime.Loop;
-import io.concordat.transport.Frame;
-import io.concordat.transport.Transport.ClientConnection;
-import io.concordat.transport.wire.ClientWire;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -48,27 +41,13 @@ final class FeedService {
         this.groups = groups;
     }
 
-    /** On an I/O thread. Returns false if {@code frame} is no such question. */
-    boolean received(ClientConnection client, Frame frame) {
-        if (frame.kind() != Frame.Kind.ADMIN) {
-            return false;
+    /** On an I/O thread. */
+    void ask(AdminCall call, FeedQuestion question) {
+        if (admits(call.client().clientKey())) {
+            loop().execute(new OpenQuestion(call, question)::begin);
+        } else {
+            call.refuse(ErrorCode.BUSY, "too many listeners wait at this node");
         }
-        try {
-            ClientWire.AdminRequest request = Protobuf.decode(ClientWire.AdminRequest.parser(), frame.header());
-            if (request.getOperation() != NodeOperations.CHANGES) {
-                return false;
-            }
-            FeedQuestion question = ByteReader.all(frame.joinedPayload(), FeedQuestion::decode);
-            OpenQuestion asked = new OpenQuestion(client, frame.group(), request.getId(), question);
-            if (admits(client.clientKey())) {
-                loop().execute(asked::begin);
-            } else {
-                asked.send(failure(ErrorCode.BUSY, "too many listeners wait at this node"), Bytes.EMPTY);
-            }
-        } catch (MalformedException e) {
-            client.close(ErrorCode.MALFORMED + ": " + e.getMessage());
-        }
-        return true;
     }
 
     /** Most nodes have no remote listener, and need no thread for one. */
@@ -114,23 +93,17 @@ final class FeedService {
         return rights;
     }
 
-    private static ClientWire.AdminReply.Builder failure(ErrorCode code, String message) {
-        return ClientWire.AdminReply.newBuilder().setError(code.name()).setMessage(message);
-    }
-
     /** Confined to the loop. One whose connection has closed ends with its wait. */
     private final class OpenQuestion {
-        private final ClientConnection client;
+        private final AdminCall call;
         private final int group;
-        private final long id;
         private final FeedQuestion question;
         private Runnable endWait = () -> {};
         private boolean done;
 
-        OpenQuestion(ClientConnection client, int group, long id, FeedQuestion question) {
-            this.client = client;
-            this.group = group;
-            this.id = id;
+        OpenQuestion(AdminCall call, FeedQuestion question) {
+            this.call = call;
+            this.group = call.group();
             this.question = question;
         }
 
@@ -141,11 +114,9 @@ final class FeedService {
                 return;
             }
             if (known == null) {
-                finish(failure(ErrorCode.NOT_READY, "this node does not host the group yet"), Bytes.EMPTY);
+                refuse(ErrorCode.NOT_READY, "this node does not host the group yet");
             } else if (feed == null) {
-                finish(
-                        failure(ErrorCode.USAGE, "the group consists of services, whose changes are not kept"),
-                        Bytes.EMPTY);
+                refuse(ErrorCode.USAGE, "the group consists of services, whose changes are not kept");
             } else if (!isRefused()) {
                 Loop own = loop();
                 Loop.Timer timeout = own.schedule(FeedQuestion.LONGEST_WAIT.toNanos(), () -> answer(feed));
@@ -167,25 +138,26 @@ final class FeedService {
                 return;
             }
             if (extract == null) {
-                finish(failure(ErrorCode.NOT_READY, "this member is repairing its state"), Bytes.EMPTY);
+                refuse(ErrorCode.NOT_READY, "this member is repairing its state");
             } else {
                 FeedPage page = extract.page(question.from(), pageBytes());
-                finish(ClientWire.AdminReply.newBuilder(), page.encode());
+                finish();
+                call.answer(page.encode());
             }
         }
 
         private boolean isRemoved() {
             boolean removed = groups.hasRemoved(group);
             if (removed) {
-                finish(failure(RemovedGroup.CODE, RemovedGroup.message("")), Bytes.EMPTY);
+                refuse(RemovedGroup.CODE, RemovedGroup.message(""));
             }
             return removed;
         }
 
         private boolean isRefused() {
-            String refusal = rights().refusal(client.clientKey(), group);
+            String refusal = rights().refusal(call.client().clientKey(), group);
             if (refusal != null) {
-                finish(failure(ErrorCode.WRONG_IDENTITY, refusal), Bytes.EMPTY);
+                refuse(ErrorCode.WRONG_IDENTITY, refusal);
             }
             return refusal != null;
         }
@@ -197,17 +169,15 @@ final class FeedService {
             return Math.max(0, Math.min(question.mostBytes(), Math.min(allowed, FeedPage.MOST_BYTES)));
         }
 
-        private void finish(ClientWire.AdminReply.Builder header, Bytes payload) {
-            done = true;
-            endWait.run();
-            answered(client.clientKey());
-            send(header, payload);
+        private void refuse(ErrorCode code, String message) {
+            finish();
+            call.refuse(code, message);
         }
 
-        /** Any thread. */
-        void send(ClientWire.AdminReply.Builder header, Bytes payload) {
-            header.setId(id).setEpoch(groups.history().epoch());
-            client.send(Frame.of(Frame.Kind.ADMIN_REPLY, group, Protobuf.encode(header), payload));
+        private void finish() {
+            done = true;
+            endWait.run();
+            answered(call.client().clientKey());
         }
     }
 }

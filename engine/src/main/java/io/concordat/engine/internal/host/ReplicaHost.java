@@ -31,8 +31,6 @@ import io.concordat.runtime.HostRuntime.Loop;
 import io.concordat.runtime.internal.Uninterruptibly;
 import io.concordat.text.internal.Logs;
 import io.concordat.transport.Frame;
-import io.concordat.transport.Transport.ClientConnection;
-import io.concordat.transport.Transport.ClientReceiver;
 import io.concordat.transport.Transport.Lane;
 import io.concordat.transport.Transport.PeerHello;
 import io.concordat.transport.Transport.PeerReceiver;
@@ -71,9 +69,7 @@ public final class ReplicaHost implements AutoCloseable {
     private final LogWriter writer;
     private final PeerIncarnations incarnations;
     private final SharedHeartbeats heartbeats;
-    private final NodeAdministration administration;
-    private final FeedService feeds;
-    private final HintService hints;
+    private final ClientEntrance clients;
     private final SpaceWatch space;
     private final SyncWatch syncs;
     private final ClockExchange clocks;
@@ -90,9 +86,8 @@ public final class ReplicaHost implements AutoCloseable {
         this.writer = groups.storage().writer;
         this.incarnations = groups.node().peers.incarnations;
         this.heartbeats = groups.heartbeats();
-        this.administration = new NodeAdministration(groups, groups.node().crypto, incarnations);
-        this.feeds = new FeedService(groups);
-        this.hints = new HintService(groups);
+        this.clients = new ClientEntrance(
+                groups, new NodeAdministration(groups, groups.node().crypto, incarnations), stopping::get);
         this.space = new SpaceWatch(setup.disk(), setup.runtime().newLoop("space"), groups, this::fail);
         Loop watch = setup.runtime().newLoop("watch");
         this.syncs = new SyncWatch(watch, writer::waitNanos);
@@ -131,7 +126,7 @@ public final class ReplicaHost implements AutoCloseable {
         host.syncs.start();
         host.clocks.start();
         try {
-            setup.transport().start(host.new FromPeers(), host.new FromClients());
+            setup.transport().start(host.new FromPeers(), host.clients);
         } catch (RuntimeException e) {
             // For example a port in use. The caller keeps disk and transport, so the replicas must stop.
             host.stopWatches();
@@ -494,32 +489,6 @@ public final class ReplicaHost implements AutoCloseable {
             if (group != null && !stopping.get()) {
                 group.received(node, lane, frame, flow);
             }
-        }
-    }
-
-    private final class FromClients implements ClientReceiver {
-        @Override
-        public void opened(ClientConnection client) {}
-
-        @Override
-        public void received(ClientConnection client, Frame frame) {
-            if (stopping.get()
-                    || feeds.received(client, frame)
-                    || hints.received(client, frame)
-                    || administration.received(client, frame)) {
-                return;
-            }
-            GroupHost group = groups.get(frame.group());
-            if (group != null) {
-                group.received(client, frame);
-            } else if (!groups.answersFor(client, frame)) {
-                client.close(ErrorCode.MALFORMED + ": this node hosts no group " + frame.group());
-            }
-        }
-
-        @Override
-        public void closed(ClientConnection client) {
-            groups.all().forEach(group -> group.closed(client));
         }
     }
 }
