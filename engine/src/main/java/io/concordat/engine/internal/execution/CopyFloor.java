@@ -17,11 +17,6 @@ public record CopyFloor(long floor, long index) {
 
     private static final Bytes KEY = Bytes.wrap(new byte[] {0, 'l'});
 
-    /** The log of a copy repeats indexes, so a fence that is derived from one counts from the floor. */
-    public long fenceAt(long entry) {
-        return floor + entry - index;
-    }
-
     static CopyFloor above(long earlier, long wallMicros, long index) {
         return new CopyFloor(RestoreFloor.after(earlier, wallMicros), index);
     }

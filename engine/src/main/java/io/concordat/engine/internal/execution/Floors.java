@@ -14,36 +14,29 @@ import org.jspecify.annotations.Nullable;
 final class Floors {
     private final MerkleState state;
     private final CurrentCommand execution;
-    private final long ofRestore;
+
     private final boolean datesAllCalls;
     /** The machine's version in the epoch before, if this state is the base of its epoch. */
     private final @Nullable String earlierVersion;
-
-    private CopyFloor ofCopy;
 
     Floors(MerkleState state, CurrentCommand execution, EpochStart epoch, @Nullable String earlierVersion)
             throws MalformedException {
         this.state = state;
         this.execution = execution;
-        this.ofRestore = epoch.restoreFloor();
+
         this.datesAllCalls = epoch.revision() >= Revisions.CLUSTER_CLOCK;
         this.earlierVersion = earlierVersion;
-        this.ofCopy = CopyFloor.read(state);
-        execution.raiseFloor(ofCopy.floor());
-    }
-
-    CopyFloor ofCopy() {
-        return ofCopy;
+        execution.floor = execution.floor.withCopy(CopyFloor.read(state));
     }
 
     /** Sessions stay: the directory may only have moved, and then their clients still rely on their leases. */
     void copied(UserMachine user, long index, long wallMicros) {
-        if (ofCopy.index() != index) {
-            ofCopy = CopyFloor.above(execution.floor(), wallMicros, index);
+        // A batch may be executed twice.
+        if (execution.floor.ofCopy().index() != index) {
+            execution.floor = execution.floor.withCopy(CopyFloor.above(execution.floor(), wallMicros, index));
         }
-        ofCopy.write(state);
-        execution.raiseFloor(ofCopy.floor());
-        user.restored(ofCopy.floor());
+        execution.floor.ofCopy().write(state);
+        user.restored(execution.floor.ofCopy().floor());
     }
 
     /** At the first entry of an epoch. In a restored cluster, all code gets the floor before its first command. */
@@ -67,9 +60,9 @@ final class Floors {
 
     /** See {@link GroupMachine#tryFloor}. */
     void tryOn(UserMachine user, long ofGroup, @Nullable String runningVersion) {
-        long floor = runningVersion == null && ofGroup > 0
-                ? ofGroup
-                : Math.max(Math.max(ofRestore, ofCopy.floor()), ofGroup);
+        long floor = runningVersion == null
+                ? execution.floor.ofNewGroup(ofGroup)
+                : execution.floor.withName(ofGroup).value();
         if (floor > 0 && !user.version().equals(runningVersion)) {
             state.writable(true);
             user.tryFloor(floor, runningVersion);

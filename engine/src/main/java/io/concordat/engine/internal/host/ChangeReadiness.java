@@ -97,7 +97,7 @@ final class ChangeReadiness implements ChangeConsent.Readiness {
             uses.put(group.id, replica == null ? GroupUse.NONE : replica.applier.gauges.room.use());
             if (replica != null && group.id == 0) {
                 clusterNanos = replica.applier.gauges.clusterNanos();
-                copyFloor = replica.applier.copyFloor().floor();
+                copyFloor = replica.applier.floor().ofCopy().floor();
             }
         }
         return new NodeReport(

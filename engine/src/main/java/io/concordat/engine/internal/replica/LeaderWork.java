@@ -1,7 +1,6 @@
 package io.concordat.engine.internal.replica;
 
 import io.concordat.batch.LogEntry;
-import io.concordat.change.internal.RestoreFloor;
 import io.concordat.engine.internal.apply.Applier;
 import io.concordat.engine.internal.epoch.start.ReplicaEpoch;
 import io.concordat.engine.internal.health.StateStanding;
@@ -26,7 +25,6 @@ final class LeaderWork {
     private final Readiness readiness;
     private final Tenures tenures;
     private final long first;
-    private final long floor;
 
     record Parts(Protocol protocol, Applier applier, Batcher batcher, Readiness readiness) {}
 
@@ -40,7 +38,6 @@ final class LeaderWork {
         this.readiness = parts.readiness();
         this.tenures = tenures;
         this.first = epoch.boundary().index() + 1;
-        this.floor = RestoreFloor.of(epoch.setup().settings());
     }
 
     /** Before the batches of clients, which could otherwise keep the protocol's window full. */
@@ -59,7 +56,7 @@ final class LeaderWork {
         boolean serves = readiness.leader() == epoch.self();
         boolean inDoubt = !standing.allows(Use.ACT_ALONE);
         Tenures.Standing now = new Tenures.Standing(term, protocol.leadsFrom(), serves, inDoubt, applier.applied());
-        tenures.observe(new Tenures.Epoch(first, floor, applier.copyFloor()), now);
+        tenures.observe(new Tenures.Epoch(first, applier.floor()), now);
     }
 
     /**

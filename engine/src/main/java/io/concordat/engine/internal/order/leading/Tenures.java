@@ -1,6 +1,6 @@
 package io.concordat.engine.internal.order.leading;
 
-import io.concordat.engine.internal.execution.CopyFloor;
+import io.concordat.engine.internal.execution.GroupFloor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -67,9 +67,9 @@ public final class Tenures {
      * The epoch of a replica.
      *
      * @param first the index of its first entry
-     * @param floor see {@link io.concordat.change.internal.RestoreFloor}
+     *
      */
-    public record Epoch(long first, long floor, CopyFloor copy) {}
+    public record Epoch(long first, GroupFloor floor) {}
 
     public void add(Claim claim) {
         if (!stopped) {
@@ -106,9 +106,7 @@ public final class Tenures {
         term = now.term();
         leadsFrom = usable;
         if (entry != 0 && now.executed() >= entry) {
-            // The log of a group that was added after a restore begins at 1, and the lost cluster may have had it too.
-            long fence = entry < epoch.floor() ? epoch.floor() + entry : entry;
-            begin(epoch.copy().floor() > epoch.floor() ? epoch.copy().fenceAt(entry) : fence);
+            begin(epoch.floor().fenceAt(entry));
         }
     }
 

@@ -2,7 +2,7 @@ package io.concordat.engine.internal.order.leading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordat.engine.internal.execution.CopyFloor;
+import io.concordat.engine.internal.execution.GroupFloor;
 import io.concordat.engine.internal.order.leading.Tenures.Claim;
 import io.concordat.engine.internal.order.leading.Tenures.Epoch;
 import io.concordat.engine.internal.order.leading.Tenures.Standing;
@@ -11,8 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TenuresTest {
-    private static final Epoch FIRST = new Epoch(1, 0, CopyFloor.NONE);
-    private static final Epoch NEXT = new Epoch(21, 0, CopyFloor.NONE);
+    private static final Epoch FIRST = new Epoch(1, GroupFloor.afterRestore(0));
+    private static final Epoch NEXT = new Epoch(21, GroupFloor.afterRestore(0));
 
     private final Tenures tenures = new Tenures();
     private final List<String> calls = new ArrayList<>();
@@ -134,7 +134,7 @@ class TenuresTest {
 
     @Test
     void fencesOfAGroupThatIsAddedAfterARestoreAreAboveTheFloor() {
-        Epoch restored = new Epoch(1, 5_000, CopyFloor.NONE);
+        Epoch restored = new Epoch(1, GroupFloor.afterRestore(5_000));
         claim();
         tenures.observe(restored, leads(1, 2, 2));
         tenures.proposed(3);
