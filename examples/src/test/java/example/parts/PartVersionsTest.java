@@ -11,6 +11,7 @@ import io.concordat.api.StateMap;
 import io.concordat.api.StateOutbox;
 import io.concordat.api.Timers;
 import io.concordat.api.internal.OldRevisionCall;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.Schema;
 import io.concordat.bytes.Bytes;
 import io.concordat.records.RecordCodec;
@@ -59,7 +60,8 @@ class PartVersionsTest {
 
         <T> List<Bytes> stored(String version, Codec<T> codec, T value) {
             DirectCalls calls = new DirectCalls();
-            new Schema().fill(() -> open(calls.state, codec).accept(value, calls), () -> version);
+            OpenCall.fill(new Schema(Schema.Host.WRITING, () -> version), () -> open(calls.state, codec)
+                    .accept(value, calls));
             List<Bytes> entries = new ArrayList<>();
             calls.state.scan(KeyRange.all(), (key, bytes) -> entries.add(key) && entries.add(bytes));
             return entries;

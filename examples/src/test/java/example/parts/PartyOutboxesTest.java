@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordat.api.Codec;
 import io.concordat.api.PartyOutboxes;
 import io.concordat.api.StateOutbox;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.OpenOutboxes;
 import io.concordat.api.internal.Schema;
 import io.concordat.bytes.Hash;
@@ -41,7 +42,8 @@ class PartyOutboxesTest {
     @Test
     void messagesAndGaugesFollowAPlainListThroughRestores() {
         record Message(String party, long number, long serial) {}
-        OpenOutboxes opened = new Schema().fill(() -> open(Codec.UTF8), () -> "1").outboxes;
+        OpenOutboxes opened = OpenCall.fill(new Schema(Schema.Host.WRITING, () -> "1"), () -> open(Codec.UTF8))
+                .outboxes();
         List<Message> waiting = new ArrayList<>();
         Map<String, Long> last = new HashMap<>();
         Random random = new Random(1);
@@ -73,7 +75,8 @@ class PartyOutboxesTest {
 
     @Test
     void oneAcknowledgementRemovesAWholePageButNoMore() {
-        OpenOutboxes opened = new Schema().fill(() -> open(Codec.UTF8), () -> "1").outboxes;
+        OpenOutboxes opened = OpenCall.fill(new Schema(Schema.Host.WRITING, () -> "1"), () -> open(Codec.UTF8))
+                .outboxes();
         for (int i = 0; i < 1_500; i++) {
             outboxes.add("a", "m", calls);
         }
@@ -104,15 +107,12 @@ class PartyOutboxesTest {
     @Test
     void theGaugesIncludeWhatAnEarlierOutboxOfThatNameStillHolds() {
         StateOutbox<String> earlier = new StateOutbox<>(calls.state, "out", Codec.UTF8);
-        OpenOutboxes opened = new Schema()
-                .fill(
-                        () -> {
-                            calls.activate(new Orders());
-                            open(Codec.UTF8);
-                            open(Codec.UTF8);
-                        },
-                        () -> "1")
-                .outboxes;
+        OpenOutboxes opened = OpenCall.fill(new Schema(Schema.Host.WRITING, () -> "1"), () -> {
+                    calls.activate(new Orders());
+                    open(Codec.UTF8);
+                    open(Codec.UTF8);
+                })
+                .outboxes();
         calls.floor = 6;
         earlier.add("old", calls);
         outboxes.add("a", "new", calls);

@@ -18,6 +18,7 @@ import io.concordat.api.OutcomeException;
 import io.concordat.api.StateOutbox;
 import io.concordat.api.TypedGroup;
 import io.concordat.api.internal.FailedAfterProgress;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.OpenOutboxes;
 import io.concordat.api.internal.Schema;
 import io.concordat.bytes.Bytes;
@@ -205,7 +206,9 @@ class RelayTest {
     @Test
     void theGaugeCountsTheBacklogAcrossRestores() throws Exception {
         DirectCalls calls = new DirectCalls();
-        OpenOutboxes outboxes = new Schema().fill(() -> calls.activate(new Orders()), () -> "1").outboxes;
+        OpenOutboxes outboxes = OpenCall.fill(
+                        new Schema(Schema.Host.WRITING, () -> "1"), () -> calls.activate(new Orders()))
+                .outboxes();
         for (long i = 1; i <= 200; i++) {
             calls.floor = (i / 70) << 40;
             calls.submit(new Orders.Place("id" + i, 1));

@@ -52,6 +52,7 @@ public final class DateTimers {
      * Long#MAX_VALUE} if there is no timer.
      */
     public long nextDeadline() {
+        queue.timers.wired();
         return queue.nextDeadline();
     }
 

@@ -3,6 +3,8 @@ package io.concordat.api;
 import io.concordat.api.internal.AnswerSize;
 import io.concordat.api.internal.Keys;
 import io.concordat.api.internal.LayoutFormat;
+import io.concordat.api.internal.OldRevisionCall;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.rows.Cursors;
 import io.concordat.api.internal.rows.RowSource;
@@ -51,13 +53,13 @@ public sealed class Rows<I, V> permits Index {
     }
 
     private boolean isChecked() {
-        return !Schema.isBefore(Revisions.CHECKED_SELECTIONS, source.state());
+        return !OldRevisionCall.isBefore(Revisions.CHECKED_SELECTIONS, source.state());
     }
 
     /** Where an exception would stop the member, a client's bounds must not cause one. */
     private boolean mayRefuse() {
-        Schema schema = Schema.of(source.state());
-        return schema == null || !schema.stopsOnFailure.getAsBoolean();
+        Schema schema = OpenCall.schemaOf(source.state());
+        return schema == null || !schema.host().stopsOnFailure().getAsBoolean();
     }
 
     private Bytes encode(I key) {

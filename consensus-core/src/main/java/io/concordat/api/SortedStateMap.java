@@ -3,6 +3,7 @@ package io.concordat.api;
 import io.concordat.api.internal.CheckedCodec;
 import io.concordat.api.internal.Keys;
 import io.concordat.api.internal.Mistake;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.PartCodecs;
 import io.concordat.api.internal.ReadableState;
 import io.concordat.api.internal.Schema;
@@ -61,11 +62,10 @@ public final class SortedStateMap<K, V> {
         if (this.state instanceof ReadableState inTest) {
             inTest.holdsMap(name, keys::decode, this.values::decodeStored);
         }
-        Schema.declare("map", name, this.state, keys, values);
+        OpenCall.declare("map", name, this.state, keys, values);
         this.rows = new MapRows<>(this.state, name, keys, this.values);
         this.parent = state;
-        Schema schema = Schema.of(this.state);
-        this.indexes = schema == null ? new MapIndexes() : schema.shared(MapIndexes.class, this.state, MapIndexes::new);
+        this.indexes = OpenCall.shared(MapIndexes.class, this.state, MapIndexes::new);
         if (this.state instanceof WatchedState) {
             // This version may have dropped the last index.
             IndexScopes unused = indexScopes();
@@ -73,12 +73,13 @@ public final class SortedStateMap<K, V> {
     }
 
     private IndexScopes indexScopes() {
-        Schema schema = Schema.opening();
-        if (schema == null) {
+        OpenCall opening = OpenCall.current();
+        if (opening == null) {
             return new IndexScopes(parent, new Schema());
         }
-        IndexScopes scopes = schema.shared(IndexScopes.class, parent, () -> new IndexScopes(parent, schema));
-        schema.add(parent, "", scopes);
+        IndexScopes scopes =
+                OpenCall.shared(IndexScopes.class, parent, () -> new IndexScopes(parent, opening.schema()));
+        opening.add(parent, "", scopes);
         return scopes;
     }
 
@@ -100,14 +101,14 @@ public final class SortedStateMap<K, V> {
     }
 
     private <I> Index<I, V> add(StoredIndex.Definition<I, V> definition) {
-        Schema.requireOpening(state, "the index '" + definition.name() + "'");
-        Schema schema = Schema.opening();
-        StoredIndex<I, V> index = new StoredIndex<>(rows, definition, indexScopes(), schema);
+        OpenCall.require(state, "the index '" + definition.name() + "'");
+        OpenCall opening = OpenCall.current();
+        StoredIndex<I, V> index = new StoredIndex<>(rows, definition, indexScopes(), opening);
         indexes.add(index);
-        if (schema != null) {
+        if (opening != null) {
             IndexSteps steps = new IndexSteps(index);
-            schema.add(state, definition.name(), steps);
-            schema.add(state, new IndexBuild(index, steps, values.codec));
+            opening.add(state, definition.name(), steps);
+            opening.add(state, new IndexBuild(index, steps, values.codec));
         }
         return new Index<>(index);
     }
@@ -145,7 +146,7 @@ public final class SortedStateMap<K, V> {
     }
 
     private boolean write(Bytes row, @Nullable Bytes stored) {
-        Schema opening = Schema.opening();
+        OpenCall opening = OpenCall.current();
         if (opening != null) {
             indexes.noteWriteInOpen(opening, state, row, () -> IndexScopes.hasIndexOf(parent, name));
         }
@@ -185,10 +186,10 @@ public final class SortedStateMap<K, V> {
         if (range.isBoundedByText() && keys instanceof KeyCodec<K> typed && !typed.acceptsTextBounds()) {
             String mistake = "A range with a text as its bound selects the wrong entries of the map '" + name
                     + "', whose keys are encoded. Use map.key(...) as the bound, or prefix(...) of the key codec.";
-            Schema opening = Schema.opening();
+            OpenCall opening = OpenCall.current();
             if (opening != null) {
                 // An exception in open would stop the node, so the group or version is refused before it begins.
-                opening.mistakes.add(mistake);
+                opening.schema().addMistake(mistake);
             }
             WatchedState.report(state, new Mistake(mistake, Mistake.Kind.TEXT_BOUND));
         }

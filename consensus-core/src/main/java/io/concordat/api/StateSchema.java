@@ -1,9 +1,12 @@
 package io.concordat.api;
 
 import io.concordat.api.internal.MapFamily;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.Schema;
 import io.concordat.bytes.Bytes;
 import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The maps, timers, request ids and outboxes that {@link StateMachine#open} creates are the machine's schema. A new
@@ -14,18 +17,20 @@ import java.util.Objects;
  */
 public final class StateSchema {
     private final Schema schema;
+    private final Supplier<String> version;
 
     private final KeyedState state;
 
-    private StateSchema(Schema schema, KeyedState state) {
+    private StateSchema(@Nullable OpenCall opening, KeyedState state) {
         this.state = state;
-        this.schema = schema;
+        this.schema = opening == null ? new Schema() : opening.schema();
+        this.version = opening == null ? schema.version() : opening.version();
     }
 
     /** Call it in {@code open}, with the state that this gets. The declarations cover the parts within that state. */
     public static StateSchema of(KeyedState state) {
-        Schema.requireOpening(state, "the declarations of StateSchema");
-        return new StateSchema(Objects.requireNonNullElseGet(Schema.opening(), Schema::new), state);
+        OpenCall.require(state, "the declarations of StateSchema");
+        return new StateSchema(OpenCall.current(), state);
     }
 
     /**
@@ -47,13 +52,13 @@ public final class StateSchema {
         }
         Objects.requireNonNull(keys, "keys");
         Objects.requireNonNull(values, "values");
-        schema.families.add(new MapFamily(prefix, state, keys, values, schema.version()));
+        schema.add(new MapFamily(prefix, state, keys, values, version));
         return this;
     }
 
     /** This version no longer creates the parts of this name in {@code open}. Their entries stay in the state. */
     public StateSchema abandons(String name) {
-        schema.abandoned.add(new Schema.Part("", name, state, null, null, () -> ""));
+        schema.abandon(new Schema.Part("", name, state, null, null, () -> ""));
         return this;
     }
 
@@ -64,7 +69,7 @@ public final class StateSchema {
      * @param from the version that has written it. An upgrade from another one is compared as usual
      */
     public StateSchema converts(String name, String from) {
-        schema.converted.add(new Schema.Part("", name, state, null, null, () -> from));
+        schema.convert(new Schema.Part("", name, state, null, null, () -> from));
         return this;
     }
 
@@ -74,7 +79,7 @@ public final class StateSchema {
      * needs no such promise.
      */
     public StateSchema keepsJdksEqual() {
-        schema.hasEqualJdks = true;
+        schema.declareEqualJdks();
         return this;
     }
 }

@@ -47,7 +47,7 @@ public final class StateTimers {
 
     /** The earliest deadline; {@link Long#MAX_VALUE} if there is no timer. */
     public long nextDeadline() {
-        return timers.earliest();
+        return timers.wired().earliest();
     }
 
     /**

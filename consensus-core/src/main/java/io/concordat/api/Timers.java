@@ -1,8 +1,8 @@
 package io.concordat.api;
 
 import io.concordat.api.internal.Keys;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.PartCodecs;
-import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.timers.DateQueue;
 import io.concordat.api.internal.timers.DueTimers;
 import io.concordat.api.internal.timers.TimerQueue;
@@ -40,14 +40,14 @@ public final class Timers<K> {
      * @param callback gets the key, whose timer is removed by then. It may change the state, and set timers
      */
     public Timers(KeyedState state, String name, Codec<K> keys, BiConsumer<K, Expiry> callback) {
-        Schema.requireOpening(TimerQueue.scopeOf(state, name), "the timers '" + name + "'");
+        OpenCall.require(TimerQueue.scopeOf(state, name), "the timers '" + name + "'");
         this.state = state;
         this.name = name;
         this.keys = PartCodecs.inVersion(state, name, Objects.requireNonNull(keys, "keys"));
         this.set = new DueTimers<>(state, name, this.keys, Objects.requireNonNull(callback, "callback"));
-        Schema schema = Schema.opening();
-        if (schema != null) {
-            schema.add(state, name, set);
+        OpenCall opening = OpenCall.current();
+        if (opening != null) {
+            opening.add(state, name, set);
         }
     }
 

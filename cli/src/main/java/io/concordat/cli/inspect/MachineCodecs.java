@@ -5,6 +5,7 @@ import io.concordat.api.DurableStore;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.TypedStateMachine;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.RepliesByRequest;
 import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.StatePlace;
@@ -33,9 +34,8 @@ final class MachineCodecs {
         // Only a keyed store can be kept from writes, so a machine with another store is not opened.
         DurableStore store = machine.durableStore();
         StoreState keyed = StoreState.of(store);
-        Schema schema = new Schema();
-        schema.dropsWrites = true;
-        Runnable open = () -> schema.fill(() -> machine.open(new CodecProbe(maps)), machine::version);
+        Schema schema = new Schema(Schema.Host.READING, machine::version);
+        Runnable open = () -> OpenCall.fill(schema, () -> machine.open(new CodecProbe(maps)));
         try {
             if (keyed != null) {
                 keyed.opening(stored -> new CodecProbe(maps), open);
@@ -49,14 +49,14 @@ final class MachineCodecs {
 
     /** A set of timers has its deadlines under 'k', and its failures under 'f'. */
     private void addKeysOf(Schema schema) {
-        for (Schema.Part part : schema.parts) {
+        for (Schema.Part part : schema.parts()) {
             Codec<?> keys = part.keys();
             if (part.kind().equals("timers") && keys != null) {
                 codecsOf(part.entries().scoped(Bytes.utf8("k")), false).keys().addNewer(keys);
                 codecsOf(part.entries().scoped(Bytes.utf8("f")), false).keys().addNewer(keys);
             }
         }
-        for (Schema.IndexKeys index : schema.indexKeys) {
+        for (Schema.IndexKeys index : schema.indexKeys()) {
             MapCodecs entries = codecsOf(index.entries(), !index.unique());
             entries.keys().addNewer(index.keys());
             entries.values().addNewer(index.rows());

@@ -40,7 +40,7 @@ public final class Keys {
 
     /** As {@link #describe}, for an exception, whose text a machine may have used as a reply in an old log. */
     public static String describeToMachine(Codec<?> keys, Bytes key, KeyedState state) {
-        if (!Schema.isBefore(Revisions.EXACT_INDEXES, state)) {
+        if (!OldRevisionCall.isBefore(Revisions.EXACT_INDEXES, state)) {
             return describe(keys, key);
         }
         try {
@@ -55,7 +55,7 @@ public final class Keys {
     public static <K> Bytes encode(Codec<K> keys, K key, KeyedState state) {
         if (!(key instanceof String text) || WholeText.halfIn(text) < 0) {
             return keys.encode(key);
-        } else if (Schema.isBefore(Revisions.WHOLE_TEXTS, state)) {
+        } else if (OldRevisionCall.isBefore(Revisions.WHOLE_TEXTS, state)) {
             return keys == Codec.UTF8 ? Bytes.utf8(text) : keys.encode(key);
         }
         Bytes encoded = keys.encode(key);

@@ -25,9 +25,10 @@ public final class OpenOutboxes {
     private record Parties(PartyQueues queues, Function<Command, @Nullable String> partyOf) {}
 
     public static void register(KeyedState state, String name, OutboxView outbox) {
-        Schema opening = Schema.opening();
+        OpenCall opening = OpenCall.current();
         if (opening != null) {
-            opening.outboxes
+            opening.schema()
+                    .outboxes()
                     .byName
                     .computeIfAbsent(name, same -> new LinkedHashMap<>())
                     .putIfAbsent(StatePlace.of(state), outbox);
@@ -36,9 +37,10 @@ public final class OpenOutboxes {
 
     public static void register(
             KeyedState state, String name, PartyQueues queues, Function<Command, @Nullable String> partyOf) {
-        Schema opening = Schema.opening();
+        OpenCall opening = OpenCall.current();
         if (opening != null) {
-            opening.outboxes
+            opening.schema()
+                    .outboxes()
                     .ofParties
                     .computeIfAbsent(name, same -> new LinkedHashMap<>())
                     .put(StatePlace.of(state), new Parties(queues, partyOf));
@@ -47,9 +49,9 @@ public final class OpenOutboxes {
 
     /** It has no effect outside {@code open}, because a member that restarts would not know of it. */
     public static void trustMembersWith(String name) {
-        Schema opening = Schema.opening();
+        OpenCall opening = OpenCall.current();
         if (opening != null) {
-            opening.outboxes.trustingMembers.add(name);
+            opening.schema().outboxes().trustingMembers.add(name);
         }
     }
 

@@ -39,7 +39,7 @@ public final class PartCodecs {
     }
 
     private static @Nullable String versionOf(KeyedState state) {
-        Schema opening = Schema.opening();
+        OpenCall opening = OpenCall.current();
         if (opening != null) {
             return opening.version().get();
         }

@@ -42,7 +42,7 @@ public enum PartScope {
             throw new IllegalArgumentException("the name of " + part + " has 1 to 127 bytes, not '" + name + "'");
         }
         KeyedState scope = state.scoped(prefix().u8(bytes.length()).raw(bytes).toBytes());
-        Schema.declare(kind, name, scope, null, null);
+        OpenCall.declare(kind, name, scope, null, null);
         return WatchedState.withName(scope, kind, name);
     }
 

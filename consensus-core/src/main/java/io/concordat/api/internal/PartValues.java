@@ -23,7 +23,7 @@ public record PartValues(StoredValues values, Schema.@Nullable Part part) {
     /** The values of the maps, outboxes and families of {@code schema}, and those that other parts have added to it. */
     public static List<PartValues> of(Schema schema) {
         Map<StatePlace, PartValues> byPlace = new LinkedHashMap<>();
-        for (Schema.Part part : schema.parts) {
+        for (Schema.Part part : schema.parts()) {
             if (part.values() != null) {
                 // A later version may create a map again with its own codecs.
                 byPlace.computeIfAbsent(StatePlace.of(part.entries()), place -> plain(part))
@@ -33,7 +33,7 @@ public record PartValues(StoredValues values, Schema.@Nullable Part part) {
             }
         }
         List<PartValues> all = new ArrayList<>(byPlace.values());
-        for (MapFamily family : schema.families) {
+        for (MapFamily family : schema.families()) {
             int shortest = Math.max(1, Bytes.utf8(family.prefix()).length());
             for (int length = shortest; length <= MapFamily.LONGEST_NAME; length++) {
                 PartValues maps = ofFamily(schema, family, length, byPlace.keySet());
@@ -42,7 +42,7 @@ public record PartValues(StoredValues values, Schema.@Nullable Part part) {
                 }
             }
         }
-        schema.otherValues.values().forEach(other -> all.add(new PartValues(other, null)));
+        schema.otherValues().forEach(other -> all.add(new PartValues(other, null)));
         return all;
     }
 
@@ -58,7 +58,7 @@ public record PartValues(StoredValues values, Schema.@Nullable Part part) {
         Bytes scope = new ByteWriter(1 + length).u8(length).raw(prefix).toBytes();
         KeyedState entries = family.parent().scoped(scope);
         StatePlace place = StatePlace.of(entries);
-        List<String> narrower = schema.families.stream()
+        List<String> narrower = schema.families().stream()
                 .filter(other -> StatePlace.of(other.parent()).equals(StatePlace.of(family.parent())))
                 .map(MapFamily::prefix)
                 .filter(other -> other.length() > family.prefix().length())

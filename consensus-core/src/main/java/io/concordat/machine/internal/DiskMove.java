@@ -4,7 +4,7 @@ import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.View;
-import io.concordat.api.internal.Schema;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.ScopedView;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
@@ -97,7 +97,7 @@ public final class DiskMove {
         long inHeap = heap.count(KeyRange.all());
         boolean underWay = isUnderWay(heap);
         opening = true;
-        Schema.programOpens();
+        OpenCall.programOpens();
         try {
             machine.open(new MovingState(this, Bytes.EMPTY, heap, voided, store));
         } finally {

@@ -9,7 +9,7 @@ import io.concordat.api.RequestId;
 import io.concordat.api.RequestIds;
 import io.concordat.api.Timers;
 import io.concordat.api.TypedStateMachine;
-import io.concordat.api.internal.Schema;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.records.internal.version.MachineVersion;
 import java.lang.invoke.MethodType;
 import java.time.Duration;
@@ -96,10 +96,10 @@ public abstract class RecordMachine<Q> extends TypedStateMachine<Q, Object> {
         }
         handlers = on.byRequest;
         ids = on.ids;
-        Schema schema = Schema.opening();
-        if (schema != null) {
-            schema.undoMistakes.ifUndone(() -> MutableFields.of(this, on.code));
-            schema.hasCache = () -> MutableFields.includeCache(this, on.code.values());
+        OpenCall opening = OpenCall.current();
+        if (opening != null) {
+            opening.schema().undoMistakes().ifUndone(() -> MutableFields.of(this, on.code));
+            opening.schema().findCacheWith(() -> MutableFields.includeCache(this, on.code.values()));
         }
     }
 

@@ -8,6 +8,7 @@ import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.api.internal.DecodeFailures;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.api.internal.WrappedCall;
@@ -125,7 +126,7 @@ public final class Services implements StateMachine {
                 work.accept(new MountedCommand(now, prefix, Bytes.EMPTY));
             };
             Runnable open = () -> machine.open(WatchedState.of(machine, own));
-            Schema.mounting(machine, () -> Schema.wrapping(asMounted, open));
+            OpenCall.mounting(machine, () -> OpenCall.wrapping(asMounted, open));
         });
     }
 

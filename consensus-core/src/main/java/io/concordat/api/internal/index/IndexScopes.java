@@ -47,7 +47,7 @@ public final class IndexScopes implements Duty {
         this.isPlaced = progress instanceof WatchedState;
         this.declaredHere = isPlaced
                 ? schema.shared(Declared.class, progress, () -> new Declared(new TreeSet<>())).ids
-                : schema.wrappedIndexes;
+                : schema.indexIds().wrapped();
     }
 
     static Bytes id(String map, String index) {
@@ -65,13 +65,15 @@ public final class IndexScopes implements Duty {
     }
 
     void declare(Bytes id) {
-        schema.indexes.add(id);
+        schema.indexIds().all().add(id);
         declaredHere.add(id);
     }
 
     private boolean isDeclared(Bytes id) {
         boolean hasScope = isPlaced && schema.revision() >= Revisions.EXACT_INDEXES;
-        return hasScope ? declaredHere.contains(id) || schema.wrappedIndexes.contains(id) : schema.indexes.contains(id);
+        return hasScope
+                ? declaredHere.contains(id) || schema.indexIds().wrapped().contains(id)
+                : schema.indexIds().all().contains(id);
     }
 
     /** Whether the engine has begun with any index of that map in this scope. */

@@ -2,7 +2,7 @@ package io.concordat.api.internal.index;
 
 import io.concordat.api.KeyedState;
 import io.concordat.api.internal.OldRevisionCall;
-import io.concordat.api.internal.Schema;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.rows.MapRows;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.parts.Revisions;
@@ -69,13 +69,13 @@ public final class MapIndexes {
      *
      * @param isIndexed whether the state has an index of this map
      */
-    public void noteWriteInOpen(Schema opening, KeyedState rows, Bytes row, BooleanSupplier isIndexed) {
+    public void noteWriteInOpen(OpenCall opening, KeyedState rows, Bytes row, BooleanSupplier isIndexed) {
         if (!hasWrittenInOpen) {
             hasWrittenInOpen = true;
             if (!OldRevisionCall.isBefore(Revisions.EXACT_INDEXES) && isIndexed.getAsBoolean()) {
                 beforeOpen = new TreeMap<>();
             }
-            opening.afterOpen(() -> {
+            opening.afterwards(() -> {
                 hasWrittenInOpen = false;
                 beforeOpen = null;
             });
@@ -100,7 +100,7 @@ public final class MapIndexes {
             rows.put(row, after);
             return false;
         }
-        boolean exact = !Schema.isBefore(Revisions.EXACT_INDEXES, rows);
+        boolean exact = !OldRevisionCall.isBefore(Revisions.EXACT_INDEXES, rows);
         RowChange change = new RowChange(row, before, after, new Decoded(), new Decoded());
         RowWrite write = new RowWrite();
         byName.values().forEach(index -> write.add(index.edits(change, exact)));

@@ -10,6 +10,8 @@ import io.concordat.api.View;
 import io.concordat.api.internal.KeyFunctionCall;
 import io.concordat.api.internal.Keys;
 import io.concordat.api.internal.Mistake;
+import io.concordat.api.internal.OldRevisionCall;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.api.internal.index.IndexProgress.Phase;
@@ -42,7 +44,7 @@ public final class StoredIndex<I, V> implements RowSource<I, V> {
 
     public record Definition<I, V>(String name, KeyCodec<I> keys, Function<V, @Nullable I> keyOf, boolean unique) {}
 
-    public StoredIndex(MapRows<?, V> map, Definition<I, V> definition, IndexScopes scopes, @Nullable Schema schema) {
+    public StoredIndex(MapRows<?, V> map, Definition<I, V> definition, IndexScopes scopes, @Nullable OpenCall opening) {
         if (!definition.keys.isPrefixFree()) {
             throw new IllegalArgumentException(
                     "the index '" + definition.name + "' needs keys of which none begins with"
@@ -50,16 +52,17 @@ public final class StoredIndex<I, V> implements RowSource<I, V> {
         }
         this.map = map;
         this.definition = definition;
-        this.machineVersion = schema == null ? null : schema.version();
-        this.isPrepared = schema != null && schema.revision() >= Revisions.PREPARED_UPGRADES;
+        this.machineVersion = opening == null ? null : opening.version();
+        this.isPrepared = opening != null && opening.schema().revision() >= Revisions.PREPARED_UPGRADES;
         this.id = IndexScopes.id(map.name, definition.name);
         this.progress = scopes.progress();
         this.entries =
                 WatchedState.withName(scopes.entries(id), "index", shortName().intern());
         scopes.declare(id);
-        if (schema != null) {
-            schema.indexKeys.add(new Schema.IndexKeys(
-                    shortName(), entries, definition.keys, definition.unique, map.keys(), schema.version()));
+        if (opening != null) {
+            opening.schema()
+                    .add(new Schema.IndexKeys(
+                            shortName(), entries, definition.keys, definition.unique, map.keys(), opening.version()));
         }
     }
 
@@ -186,7 +189,8 @@ public final class StoredIndex<I, V> implements RowSource<I, V> {
     @Nullable
     Bytes entryFor(Bytes row, Bytes stored, MapIndexes.Decoded decoded) {
         V value = decoded.by(map, row, stored);
-        KeyFunctionCall call = new KeyFunctionCall(this::name, !Schema.isBefore(Revisions.EXACT_INDEXES, map.state));
+        KeyFunctionCall call =
+                new KeyFunctionCall(this::name, !OldRevisionCall.isBefore(Revisions.EXACT_INDEXES, map.state));
         Bytes encoded = call.<@Nullable Bytes>run(() -> {
             I key = definition.keyOf.apply(value);
             return key == null ? null : Keys.encode(definition.keys, key, map.state);
@@ -243,9 +247,9 @@ public final class StoredIndex<I, V> implements RowSource<I, V> {
             isKnown = false;
         }
         Bytes after = change.after() == null ? null : entryFor(row, change.after(), change.decodedAfter());
-        Schema opening = Schema.opening();
+        OpenCall opening = OpenCall.current();
         // A duplicate that is dropped with the other writes of open must not keep a member from starting.
-        boolean isDropped = exact && opening != null && opening.dropsWrites;
+        boolean isDropped = exact && opening != null && opening.schema().host().dropsWrites();
         // While the index is incomplete, the steps find a rival that has no entry yet.
         Bytes rival = after == null || after.equals(before) || isDropped ? null : rivalFor(after, row);
         if (rival != null) {

@@ -38,9 +38,9 @@ public final class DueTimers<K> implements Duty {
         this.name = name;
         this.keys = keys;
         this.callback = callback;
-        this.delays = new TimerQueue(TimerQueue.scopeOf(state, name), name, keys).driven();
+        this.delays = new TimerQueue(TimerQueue.scopeOf(state, name), name, keys).wired();
         this.dates = new DateQueue(state, name, keys);
-        this.dated = dates.timers.driven();
+        this.dated = dates.timers.wired();
     }
 
     public void inClusterTime(Bytes key, long nanos) {

@@ -3,8 +3,9 @@ package io.concordat.api.internal.timers;
 import io.concordat.api.Codec;
 import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
-import io.concordat.api.internal.Schema;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.StoredValues;
+import io.concordat.api.internal.TimerWiring;
 import io.concordat.api.internal.WatchedState;
 import io.concordat.api.internal.WholeText;
 import io.concordat.bytes.ByteWriter;
@@ -33,15 +34,15 @@ public final class TimerQueue {
     final KeyedState failures;
     private final KeyedState deadlines;
 
-    private final Schema.Wiring wiring;
+    private final TimerWiring wiring;
 
     public TimerQueue(KeyedState own, String name, Codec<?> keys) {
-        Schema.declare("timers", name, own, keys, null);
-        this.wiring = Schema.wiringOf(own, name);
+        OpenCall.declare("timers", name, own, keys, null);
+        this.wiring = OpenCall.wiringOf(own, name);
         this.own = own;
         this.deadlines = own.scoped(Bytes.utf8("k"));
         StoredValues.Layout layout = (key, deadline, now) -> new StoredValues.Row(name, key, deadline);
-        Schema.declare(
+        OpenCall.declare(
                 new StoredValues("timers", name, deadlines, List.of(new StoredValues.Format(keys, null)), layout));
         this.queue = own.scoped(Bytes.utf8("t"));
         this.failures = own.scoped(Bytes.utf8("f"));
@@ -58,9 +59,9 @@ public final class TimerQueue {
         return WatchedState.withName(own, "timers", name);
     }
 
-    /** The engine runs these timers, so the machine need not ask them. */
-    TimerQueue driven() {
-        wiring.asked = true;
+    /** The engine runs these timers, or the machine asks for their deadline. */
+    public TimerQueue wired() {
+        wiring.markWired();
         return this;
     }
 
@@ -88,7 +89,6 @@ public final class TimerQueue {
 
     /** {@link Long#MAX_VALUE} if there is no timer. */
     public long earliest() {
-        wiring.asked = true;
         Map.Entry<Bytes, Bytes> first = queue.first(KeyRange.all());
         return first == null ? Long.MAX_VALUE : deadlineIn(first.getKey());
     }

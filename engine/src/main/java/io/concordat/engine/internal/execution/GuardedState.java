@@ -83,7 +83,7 @@ record GuardedState(
 
     private KeyedState read() {
         if (maps.isOpening()) {
-            schema.creations.read();
+            schema.creations().read();
         }
         return used();
     }

@@ -4,8 +4,10 @@ import io.concordat.api.DuplicateKeyException;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateMachine;
 import io.concordat.api.TypedStateMachine;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.OpenOutboxes;
 import io.concordat.api.internal.Schema;
+import io.concordat.api.internal.TimerWiring;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.parts.Revisions;
 import io.concordat.engine.internal.execution.schema.MachineSchema;
@@ -99,10 +101,10 @@ final class MachineOpener {
         FrozenState before = state.freeze();
         writes = 0;
         dropsWrites = !keepWrites;
-        boolean isFirst = schema.machines.isEmpty();
+        boolean isFirst = schema.machines().isEmpty();
         call(machine, before);
         if (isFirst && source.newRules()) {
-            unsurveyed = new StateSurvey(before, schema.heapPrefix, wroteStore ? null : store, isOnDisk());
+            unsurveyed = new StateSurvey(before, schema.heapPrefix(), wroteStore ? null : store, isOnDisk());
         }
         if (keepWrites || writes == 0 || !state.revertTo(before)) {
             return machine;
@@ -136,24 +138,22 @@ final class MachineOpener {
 
     private void call(StateMachine machine, FrozenState before) {
         MapNames made = new MapNames();
-        Schema parts = new Schema();
         try {
-            calls.writing("open", () -> {
-                KeyedState keyed = new GuardedState(state.scoped(SCOPE), this::takesWrite, calls, machine, made, parts);
-                parts.heapPrefix = SCOPE;
-                parts.dropsWrites = dropsWrites;
-                parts.stopsOnFailure = calls::cannotUndo;
+            Schema parts = calls.writing("open", () -> {
                 StateMachine own = MachineWrapper.innermost(machine);
-                parts.machines.add(own);
-                Runnable open = () -> parts.fill(() -> machine.open(keyed), own::version);
+                Schema filled = new Schema(new Schema.Host(SCOPE, dropsWrites, calls::cannotUndo), own::version);
+                filled.add(own);
+                KeyedState keyed =
+                        new GuardedState(state.scoped(SCOPE), this::takesWrite, calls, machine, made, filled);
+                Runnable open = () -> OpenCall.fill(filled, () -> machine.open(keyed));
                 if (store == null) {
                     open.run();
                 } else {
                     storeUse = store.opening(
-                            stored -> new GuardedState(stored, this::takesStoreWrite, calls, machine, made, parts),
+                            stored -> new GuardedState(stored, this::takesStoreWrite, calls, machine, made, filled),
                             open);
                 }
-                return true;
+                return filled;
             });
             if (store != null && !isOnDisk()) {
                 made.keepOnlyConstants();
@@ -161,7 +161,7 @@ final class MachineOpener {
             maps = made;
             schema = parts;
             undeclared.follow(parts, survey());
-            calls.serve(parts.machines);
+            calls.serve(parts.machines());
             onOpened.accept(parts);
             duties = parts.duties();
         } catch (MachineFailure e) {
@@ -212,11 +212,11 @@ final class MachineOpener {
         boolean losesCallbacks =
                 duties.values().stream().anyMatch(each -> each.duty().hasCallbacks()) && !undoes.getAsBoolean();
         // These mistakes must neither stop a group of an earlier revision nor hold its upgrade back.
-        List<String> unfit = schema.undoMistakes.find(undoes);
-        unfit.forEach(calls.revision() >= Revisions.DECLARED_STATE ? schema.mistakes::add : calls::warn);
+        List<String> unfit = schema.undoMistakes().find(undoes);
+        unfit.forEach(calls.revision() >= Revisions.DECLARED_STATE ? schema::addMistake : calls::warn);
         try {
             return calls.reading("open", () -> {
-                if (schema.wirings.stream().anyMatch(timers -> !timers.asked)) {
+                if (schema.wirings().stream().anyMatch(timers -> !timers.isWired())) {
                     ask(machine);
                 }
                 StateSurvey before = unsurveyed;
@@ -237,12 +237,12 @@ final class MachineOpener {
             long unused = machine.nextDeadline();
         } catch (RuntimeException e) {
             // It may need a first command, or write. So nothing is known of the timers that it has not reached.
-            schema.wirings.forEach(timers -> timers.asked = true);
+            schema.wirings().forEach(TimerWiring::markWired);
         }
     }
 
     private StateSurvey survey() {
-        return new StateSurvey(state, schema.heapPrefix, store, isOnDisk());
+        return new StateSurvey(state, schema.heapPrefix(), store, isOnDisk());
     }
 
     /** The parts of the machine that was opened last. */
@@ -252,13 +252,13 @@ final class MachineOpener {
 
     /** Whether a reply of the machine that was opened last can depend on more than it reads of the state. */
     boolean hasCache() {
-        return !(schema.machines.size() == 1 && schema.machines.get(0) instanceof TypedStateMachine)
-                || schema.hasCache.getAsBoolean();
+        return !(schema.machines().size() == 1 && schema.machines().get(0) instanceof TypedStateMachine)
+                || schema.hasCache();
     }
 
     /** The outboxes of the machine that was opened last. */
     OpenOutboxes outboxes() {
-        return schema.outboxes;
+        return schema.outboxes();
     }
 
     /** The duties of the machine that was opened last. */

@@ -33,11 +33,11 @@ public final class MachineParts {
     }
 
     Bytes heapPrefix() {
-        return schema.heapPrefix;
+        return schema.heapPrefix();
     }
 
     public boolean hasFamilies() {
-        return !schema.families.isEmpty();
+        return !schema.families().isEmpty();
     }
 
     /** It reads the state. */

@@ -9,6 +9,7 @@ import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.api.StateOutbox;
 import io.concordat.api.internal.MessageQueue.Window;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.OpenOutboxes;
 import io.concordat.api.internal.OutboxName;
 import io.concordat.api.internal.OutboxView;
@@ -26,9 +27,9 @@ class OutboxReadingTest {
     private final KeyedState state = new MerkleState();
 
     private static OpenOutboxes madeOn(KeyedState... states) {
-        return new Schema()
-                .fill(() -> List.of(states).forEach(each -> new StateOutbox<>(each, "out", Codec.UTF8)), () -> "1")
-                .outboxes;
+        return OpenCall.fill(new Schema(Schema.Host.WRITING, () -> "1"), () -> List.of(states)
+                        .forEach(each -> new StateOutbox<>(each, "out", Codec.UTF8)))
+                .outboxes();
     }
 
     @Test

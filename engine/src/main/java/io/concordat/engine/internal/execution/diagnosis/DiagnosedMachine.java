@@ -9,7 +9,7 @@ import io.concordat.api.KeyedState;
 import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
-import io.concordat.api.internal.Schema;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.batch.internal.NoDateException;
 import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.SkipsTime;
@@ -109,7 +109,7 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime, MachineW
             }
         };
         KeyedState recording = new RecordingState(state, Bytes.EMPTY, writes, opened);
-        Runnable open = () -> run("open", call, () -> Schema.wrapping(this::drive, () -> machine.open(recording)));
+        Runnable open = () -> run("open", call, () -> OpenCall.wrapping(this::drive, () -> machine.open(recording)));
         opening = true;
         store = StoreState.of(durableStore());
         if (store == null) {
@@ -119,13 +119,13 @@ public final class DiagnosedMachine implements StateMachine, SkipsTime, MachineW
         }
         opening = false;
         RecordFormats ofGroup = formats;
-        Schema declared = Schema.opening();
+        OpenCall declared = OpenCall.current();
         unreported = ofGroup == null
                 ? null
                 : () -> {
                     ofGroup.opened(MachineOnDisk.unwrap(machine), maps);
                     if (declared != null) {
-                        ofGroup.declares(MachineOnDisk.unwrap(machine).version(), declared);
+                        ofGroup.declares(MachineOnDisk.unwrap(machine).version(), declared.schema());
                     }
                 };
     }

@@ -89,7 +89,7 @@ public final class RecordFormats {
     /** Adds the timers and families of a version that was {@link #opened}, and what it abandons and converts. */
     public synchronized void declares(String name, Schema schema) {
         Version version = versions.computeIfAbsent(name, same -> new Version());
-        for (Schema.Part part : schema.parts) {
+        for (Schema.Part part : schema.parts()) {
             if (part.kind().equals(TIMERS) && part.keys() != null) {
                 version.formats.add(StoredFormat.ofKeys(TIMERS, part.name(), describe(part.keys(), name)));
             }
@@ -97,13 +97,13 @@ public final class RecordFormats {
                 computed.add(part.name());
             }
         }
-        for (MapFamily family : schema.families) {
+        for (MapFamily family : schema.families()) {
             version.formats.add(StoredFormat.ofKeys(StoredPart.FAMILY, family.prefix(), describe(family.keys(), name)));
             version.formats.add(
                     StoredFormat.ofValues(StoredPart.FAMILY, family.prefix(), describe(family.values(), name)));
         }
-        schema.abandoned.forEach(each -> version.abandoned.add(declaration(each, Origin.ABANDONED)));
-        schema.converted.forEach(each -> version.converted.add(declaration(each, Origin.OPEN)));
+        schema.abandoned().forEach(each -> version.abandoned.add(declaration(each, Origin.ABANDONED)));
+        schema.converted().forEach(each -> version.converted.add(declaration(each, Origin.OPEN)));
     }
 
     private static SortedMap<String, String> describe(Codec<?> codec, String version) {

@@ -53,7 +53,7 @@ public final class MachineSchema {
                     .filter(part -> !part.isFamily() && before.holds(part))
                     .forEach(part -> occupied.add(part.place()));
             // Other machines are likely to have raw keys, which can look like those of a map.
-            boolean ofRecords = declared.machines.size() == 1
+            boolean ofRecords = declared.machines().size() == 1
                     && schema.calls().stream()
                             .anyMatch(calls -> calls.requests().root() != null);
             return new Inheritance(occupied, ofRecords ? before.mapsOutside(schema) : List.of());
@@ -65,14 +65,14 @@ public final class MachineSchema {
         this.schema = describe(declared, survey);
         this.survey = survey;
         this.inherited = inherited;
-        this.converted = declared.converted.stream()
+        this.converted = declared.converted().stream()
                 .map(part -> survey.describe(part, Origin.OPEN))
                 .toList();
         this.mistakes = SchemaMistakes.in(declared, schema, converted, cannotUndoTimers);
-        this.distrust = declared.outboxes.distrust();
+        this.distrust = declared.outboxes().distrust();
         this.computed = new HashSet<>();
         this.emptyComputed = new HashSet<>();
-        for (Schema.Part part : declared.parts) {
+        for (Schema.Part part : declared.parts()) {
             if (!MapNames.isConstant(part.name())) {
                 computed.add(survey.placeOf(part.entries()));
                 if (part.entries().first(KeyRange.all()) == null) {
@@ -95,15 +95,15 @@ public final class MachineSchema {
 
     private static StoredSchema describe(Schema declared, StateSurvey survey) {
         List<StoredPart> parts = new ArrayList<>();
-        for (int at = 0; at < declared.parts.size(); at++) {
-            Schema.Part part = declared.parts.get(at);
+        for (int at = 0; at < declared.parts().size(); at++) {
+            Schema.Part part = declared.parts().get(at);
             Origin afterRead = MapNames.isConstant(part.name()) ? Origin.AFTER_READ : Origin.COMPUTED_AFTER_READ;
-            parts.add(survey.describe(part, declared.creations.wasAfterRead(at) ? afterRead : Origin.OPEN));
+            parts.add(survey.describe(part, declared.creations().wasAfterRead(at) ? afterRead : Origin.OPEN));
         }
-        declared.families.forEach(family -> parts.add(survey.describe(family)));
-        declared.abandoned.forEach(part -> parts.add(survey.describe(part, Origin.ABANDONED)));
+        declared.families().forEach(family -> parts.add(survey.describe(family)));
+        declared.abandoned().forEach(part -> parts.add(survey.describe(part, Origin.ABANDONED)));
         List<StoredSchema.Calls> calls = new ArrayList<>();
-        for (StateMachine machine : declared.machines) {
+        for (StateMachine machine : declared.machines()) {
             if (machine instanceof TypedStateMachine<?, ?> typed) {
                 Codec.Pair<?, ?> codecs = TypedStateMachine.codecsOf(typed);
                 calls.add(new StoredSchema.Calls(
@@ -113,7 +113,7 @@ public final class MachineSchema {
         }
         // A later version may declare an index of its superclass again, and then its own one counts.
         Map<Place, StoredPart> indexes = new LinkedHashMap<>();
-        for (Schema.IndexKeys index : declared.indexKeys) {
+        for (Schema.IndexKeys index : declared.indexKeys()) {
             String kind = index.unique() ? StoredPart.UNIQUE_INDEX : StoredPart.INDEX;
             StoredPart part = survey.describe(
                     new Schema.Part(kind, index.name(), index.entries(), index.keys(), null, index.version()),

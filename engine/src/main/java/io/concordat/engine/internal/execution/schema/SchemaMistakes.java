@@ -19,9 +19,9 @@ final class SchemaMistakes {
 
     static List<String> in(Schema declared, StoredSchema schema, List<StoredPart> converted, boolean cannotUndoTimers) {
         SchemaMistakes found = new SchemaMistakes();
-        found.mistakes.addAll(declared.mistakes);
+        found.mistakes.addAll(declared.mistakes());
         found.checkNamesakes(schema, converted);
-        if (!declared.hasEqualJdks) {
+        if (!declared.hasEqualJdks()) {
             found.checkJdkData(schema);
         }
         if (cannotUndoTimers) {
@@ -29,9 +29,9 @@ final class SchemaMistakes {
                     + " freeze(), or has a store that cannot undo: keep all its data in keyed state, or"
                     + " use StateTimers");
         }
-        declared.wirings.stream()
-                .filter(timers -> !timers.asked)
-                .forEach(timers -> found.mistakes.add("nextDeadline() does not ask the timers '" + timers.name
+        declared.wirings().stream()
+                .filter(timers -> !timers.isWired())
+                .forEach(timers -> found.mistakes.add("nextDeadline() does not ask the timers '" + timers.name()
                         + "', so they never run: use Timers, or always return their nextDeadline() there"));
         return List.copyOf(found.mistakes);
     }

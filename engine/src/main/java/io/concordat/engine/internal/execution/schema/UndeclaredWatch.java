@@ -18,11 +18,11 @@ public final class UndeclaredWatch {
 
     /** {@code opened} is complete. A mounted service has a version of its own, which a call does not show. */
     public void follow(Schema opened, StateSurvey survey) {
-        if (opened.machines.size() == 1) {
-            Set<String> names = opened.parts.stream().map(Schema.Part::name).collect(Collectors.toSet());
-            opened.creations.onLaterMap = (name, entries, keys, values) -> {
+        if (opened.machines().size() == 1) {
+            Set<String> names = opened.parts().stream().map(Schema.Part::name).collect(Collectors.toSet());
+            opened.creations().onLaterMap = (name, entries, keys, values) -> {
                 if (!names.contains(name)
-                        && opened.families.stream().noneMatch(each -> name.startsWith(each.prefix()))) {
+                        && opened.families().stream().noneMatch(each -> name.startsWith(each.prefix()))) {
                     report(new Schema.Part(StoredPart.MAP, name, entries, keys, values, opened.version()), survey);
                 }
             };

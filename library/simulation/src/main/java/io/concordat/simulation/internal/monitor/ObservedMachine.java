@@ -10,7 +10,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.api.StateMachine.Frozen;
 import io.concordat.api.View;
 import io.concordat.api.internal.EngineCall;
-import io.concordat.api.internal.Schema;
+import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.WrappedCall;
 import io.concordat.batch.internal.NoDateException;
 import io.concordat.bytes.ByteWriter;
@@ -90,8 +90,8 @@ public final class ObservedMachine implements StateMachine, MachineWrapper {
         hosted = source.get();
         ReaderRules.check(hosted, source);
         machine = invariants.machine.watch(node, hosted, epoch > 0);
-        Schema.beginsAt(state.scoped(MACHINE));
-        Schema.wrapping(this::drive, () -> machine.open(state.scoped(MACHINE)));
+        OpenCall.beginsAt(state.scoped(MACHINE));
+        OpenCall.wrapping(this::drive, () -> machine.open(state.scoped(MACHINE)));
         counters = state.scoped(COUNTERS);
         if (services != null) {
             services.open(state.scoped(SERVICES));
