@@ -86,6 +86,7 @@ module io.concordat.core {
     exports io.concordat.config.internal to
             io.concordat.client,
             io.concordat.engine,
+            io.concordat.etcd,
             io.concordat.net,
             io.concordat.node,
             io.concordat.pbft,

@@ -6,6 +6,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.config.Membership;
 import io.concordat.config.internal.FaultModel;
+import io.concordat.config.internal.ProtocolTraits;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +49,7 @@ public record Roster(String protocol, List<ClusterMember> members) {
 
     /** Whether the protocol tolerates Byzantine members. */
     public boolean byzantine() {
-        return protocol.equals("pbft");
+        return ProtocolTraits.of(protocol).isByzantine();
     }
 
     /** The smallest number of voters among which at least one is correct. */

@@ -48,6 +48,11 @@ public interface ProtocolFactory {
         return ReplyRule.LEADER;
     }
 
+    /** Whether every commit needs a majority of the voters. A leader then waits for the date of that majority. */
+    default boolean commitsOnlyWithMajority() {
+        return false;
+    }
+
     /** When a replica in this role needs a turn, on a node with many groups. */
     default TurnRule turnRule(Protocol.Role role) {
         return TurnRule.TO_ELECT;
@@ -114,6 +119,11 @@ public interface ProtocolFactory {
         @Override
         public ReplyRule replies() {
             return factory.replies();
+        }
+
+        @Override
+        public boolean commitsOnlyWithMajority() {
+            return factory.commitsOnlyWithMajority();
         }
 
         @Override

@@ -61,6 +61,11 @@ public final class PbftFactory implements ProtocolFactory {
     }
 
     @Override
+    public boolean commitsOnlyWithMajority() {
+        return true;
+    }
+
+    @Override
     public boolean compacts() {
         return true;
     }

@@ -40,6 +40,11 @@ public final class RaftFactory implements ProtocolFactory {
     }
 
     @Override
+    public boolean commitsOnlyWithMajority() {
+        return true;
+    }
+
+    @Override
     public boolean compacts() {
         return true;
     }

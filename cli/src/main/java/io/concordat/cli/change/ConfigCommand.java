@@ -10,6 +10,7 @@ import io.concordat.cli.internal.ClientOptions;
 import io.concordat.cli.internal.CommandFailed;
 import io.concordat.cli.internal.Output;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.files.ClusterFile;
 import io.concordat.files.ConfigKey;
 import io.concordat.files.ConfigKeys;
@@ -162,7 +163,8 @@ public final class ConfigCommand {
             }
         }
         options.apply(admin -> {
-            if (values.getOrDefault("protocol", "").strip().equalsIgnoreCase("pbft")) {
+            if (ProtocolTraits.of(ClusterFile.protocolName(values.getOrDefault("protocol", "")))
+                    .isByzantine()) {
                 options.key().beforeRevoking(admin.configuration(), EnrolledClient::isOfSecret);
             }
             Configuration now = values.size() == 1 ? admin.set(words.get(0), words.get(1)) : admin.set(values);

@@ -9,6 +9,7 @@ import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.config.internal.HostSettings;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.error.ErrorCode;
 import io.concordat.files.ConfigKeys;
 import io.concordat.node.internal.json.Json;
@@ -378,7 +379,7 @@ public final class SimCommand extends ResultCommand {
     }
 
     private Simulation withByzantine(Simulation simulation, String names) {
-        if (!group.protocol.equals("pbft")) {
+        if (!ProtocolTraits.of(group.protocol).isByzantine()) {
             throw new IllegalArgumentException(
                     "--byzantine works only with pbft, because " + group.protocol + " trusts its members");
         }

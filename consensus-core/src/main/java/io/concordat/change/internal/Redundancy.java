@@ -3,6 +3,7 @@ package io.concordat.change.internal;
 import io.concordat.api.Condition;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Roster;
+import io.concordat.config.internal.ProtocolTraits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +20,7 @@ import java.util.function.Predicate;
 public record Redundancy(Roster roster, Map<Integer, Set<String>> conditions) {
     /** The voters that a command needs. Empty for a plugged-in protocol, which may need any number of them. */
     public static OptionalInt quorum(Roster roster) {
-        return roster.byzantine() || roster.protocol().equals("raft")
-                ? OptionalInt.of(roster.quorum())
-                : OptionalInt.empty();
+        return ProtocolTraits.of(roster.protocol()).isBuiltIn() ? OptionalInt.of(roster.quorum()) : OptionalInt.empty();
     }
 
     /** The ready voters beyond a {@link #quorum}, if that is known. Negative if fewer are ready. */

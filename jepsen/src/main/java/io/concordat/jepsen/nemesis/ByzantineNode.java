@@ -2,6 +2,7 @@ package io.concordat.jepsen.nemesis;
 
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.crypto.Signer.Ed25519Signer;
 import io.concordat.engine.HostSetup;
 import io.concordat.error.ErrorCode;
@@ -66,7 +67,7 @@ public final class ByzantineNode implements UnaryOperator<HostSetup> {
 
     @Override
     public HostSetup apply(HostSetup correct) {
-        if (!correct.protocol().name().equals("pbft")) {
+        if (!ProtocolTraits.of(correct.protocol().name()).isByzantine()) {
             throw new ConfigRefused(
                     ErrorCode.USAGE,
                     "only PBFT tolerates Byzantine members, not "

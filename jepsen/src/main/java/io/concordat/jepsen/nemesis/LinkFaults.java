@@ -1,5 +1,6 @@
 package io.concordat.jepsen.nemesis;
 
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.cluster.TestedCluster;
 import io.concordat.jepsen.nemesis.FaultTools.Tool;
@@ -114,7 +115,8 @@ final class LinkFaults {
             List<Integer> nodes = new ArrayList<>(context.nodes());
             Collections.shuffle(nodes, context.random());
             int one = target.equals("leader") ? context.cluster().leader().orElse(nodes.get(0)) : nodes.get(0);
-            boolean pbft = context.cluster().facts().protocol().equals("pbft");
+            boolean pbft =
+                    ProtocolTraits.of(context.cluster().facts().protocol()).isByzantine();
             List<Integer> half = nodes.subList(0, nodes.size() / 2);
             List<Integer> cutOff =
                     switch (target) {

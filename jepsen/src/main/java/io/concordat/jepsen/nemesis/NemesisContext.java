@@ -1,6 +1,7 @@
 package io.concordat.jepsen.nemesis;
 
 import io.concordat.config.internal.FaultModel;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.jepsen.cluster.LinkConditions;
 import io.concordat.jepsen.cluster.Network;
 import io.concordat.jepsen.cluster.TestedCluster;
@@ -175,7 +176,8 @@ public final class NemesisContext {
     }
 
     private int spareNodes() {
-        boolean byzantine = switchesProtocols || cluster.facts().protocol().equals("pbft");
+        boolean byzantine = switchesProtocols
+                || ProtocolTraits.of(cluster.facts().protocol()).isByzantine();
         return FaultModel.of(byzantine).tolerated(nodes().size());
     }
 

@@ -15,6 +15,7 @@ import io.concordat.config.Limits;
 import io.concordat.config.Membership;
 import io.concordat.config.Membership.Member;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.ProtocolTraits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -183,7 +184,7 @@ public record ClusterFile(
     /** Accepts {@code Raft} and {@code PBFT}. Names of other protocols stay as they are. */
     public static String protocolName(String typed) {
         String name = typed.strip().toLowerCase(Locale.ROOT);
-        return name.equals("raft") || name.equals("pbft") ? name : typed;
+        return ProtocolTraits.of(name).isBuiltIn() ? name : typed;
     }
 
     public String write() {

@@ -5,6 +5,7 @@ import io.concordat.change.Roster;
 import io.concordat.change.internal.parts.Revisions;
 import io.concordat.config.Settings;
 import io.concordat.config.internal.FaultModel;
+import io.concordat.config.internal.ProtocolTraits;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,10 +40,10 @@ public final class PbftDefences {
     /** As above, with only the defences that {@code revision} has. */
     public static Settings ofNewCluster(Settings chosen, String protocol, int voters, int revision) {
         SortedMap<String, String> values = new TreeMap<>(chosen.values());
-        if (protocol.equals("pbft") && revision >= Revisions.ROTATION) {
+        if (ProtocolTraits.of(protocol).isByzantine() && revision >= Revisions.ROTATION) {
             values.putIfAbsent(Rotation.KEY, turn(voters));
         }
-        if (protocol.equals("pbft") && revision >= Revisions.UNEXECUTED_BOUND) {
+        if (ProtocolTraits.of(protocol).isByzantine() && revision >= Revisions.UNEXECUTED_BOUND) {
             int bundle = AgreedLimits.in(chosen).bundleCommands();
             values.putIfAbsent(UnexecutedCommands.KEY, Integer.toString(Math.max(USUAL_BOUND, bundle)));
         }

@@ -9,7 +9,6 @@ import io.concordat.protocol.Dates;
 import io.concordat.runtime.HostRuntime.Clock;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The date for one group in one epoch. Thread-safe. */
@@ -36,7 +35,7 @@ public interface GroupClock {
         boolean mayLack = epoch.epoch().revision() >= Revisions.DATE_OR_REFUSAL && faults == FaultModel.CRASH;
         GroupClock agreed =
                 mayLack ? () -> cluster.datesOrNone(voters, faults) : () -> cluster.datesOrGuess(voters, faults);
-        if (Set.of("raft", "pbft").contains(epoch.protocol().name())) {
+        if (epoch.protocol().commitsOnlyWithMajority()) {
             return agreed;
         }
         // A program's own protocol may commit without a majority.

@@ -2,6 +2,7 @@ package io.concordat.remote.internal;
 
 import io.concordat.config.Settings;
 import io.concordat.config.Settings.Units;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.files.ConfigRefused;
 import io.concordat.platform.internal.Providers;
 import io.concordat.protocol.ProtocolFactory;
@@ -35,7 +36,7 @@ public final class Protocols {
     /** Checks settings that depend on each other. Throws {@link ConfigRefused}. */
     public static void checkSettings(String protocol, Settings settings) {
         String heartbeat = settings.text("raft.heartbeat-interval", "");
-        if (!protocol.equals("raft") || heartbeat.isEmpty()) {
+        if (!ProtocolTraits.of(protocol).trustsMembers() || heartbeat.isEmpty()) {
             return;
         }
         long election = settings.durationNanos("raft.election-timeout", "500ms");

@@ -3,6 +3,7 @@ package io.concordat.etcd.internal.calls;
 import io.concordat.api.GroupStatus;
 import io.concordat.api.Node;
 import io.concordat.api.ServiceFront;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.etcd.internal.legacy.CrcOfKeys;
 import io.concordat.etcd.internal.state.EtcdError;
 import io.concordat.etcd.internal.state.EtcdException;
@@ -162,7 +163,7 @@ public final class MaintenanceCalls {
     CompletableFuture<Done> moveLeader(MoveLeaderRequest request) {
         ServiceFront.Context context = backend.context();
         long target = request.getTargetID();
-        if (context.protocol().equals("pbft")) {
+        if (ProtocolTraits.of(context.protocol()).isByzantine()) {
             throw new EtcdException(EtcdException.UNIMPLEMENTED, "concordat: PBFT's primary cannot be chosen");
         } else if (backend.members().get().stream()
                 .noneMatch(member -> member.getID() == target && !member.getIsLearner())) {

@@ -9,6 +9,7 @@ import io.concordat.api.ServiceFront;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
 import io.concordat.bytes.internal.Protobuf;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.etcd.internal.exchange.RefusalLog;
 import io.concordat.etcd.internal.state.Accounts;
 import io.concordat.etcd.internal.state.EtcdError;
@@ -125,7 +126,7 @@ public final class StoreLink {
     }
 
     private void readConfiguration() {
-        byzantine = backend.context().protocol().equals("pbft");
+        byzantine = ProtocolTraits.of(backend.context().protocol()).isByzantine();
     }
 
     private void tick() {

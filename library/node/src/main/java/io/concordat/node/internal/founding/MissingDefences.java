@@ -5,6 +5,7 @@ import io.concordat.change.internal.settings.PbftDefences;
 import io.concordat.change.internal.settings.Rotation;
 import io.concordat.change.internal.settings.UnexecutedCommands;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.ProtocolTraits;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,7 +19,7 @@ final class MissingDefences {
 
     static List<String> of(String protocol, int founders, int administrators, Settings chosen) {
         Settings agreed = PbftDefences.ofNewCluster(chosen, protocol, founders);
-        boolean pbft = protocol.equals("pbft");
+        boolean pbft = ProtocolTraits.of(protocol).isByzantine();
         boolean joint = Threshold.isJoint(agreed);
         List<String> found = new ArrayList<>();
         if (!joint && (pbft || administrators > 1)) {
@@ -29,7 +30,7 @@ final class MissingDefences {
             found.add("every change needs all administrators, so one refusal or lost key stops all changes. Keep "
                     + Threshold.KEY + " below their number.");
         }
-        if (joint && protocol.equals("raft")) {
+        if (joint && ProtocolTraits.of(protocol).trustsMembers()) {
             found.add("raft trusts every member, so the operator of one member can get round the approvals. If the"
                     + " parties distrust each other, choose pbft.");
         }

@@ -3,6 +3,7 @@ package io.concordat.node.internal.http;
 import io.concordat.api.Condition;
 import io.concordat.api.internal.StatusConditions;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.error.ErrorCode;
 import io.concordat.error.StartRefused;
 import io.concordat.error.internal.Advice;
@@ -106,7 +107,7 @@ public final class HttpPort implements AutoCloseable {
         for (StatusReply status : node.metrics().values()) {
             Map<String, Object> group = Json.object("group", status.getGroup(), "protocol", status.getProtocol());
             group.put("role", status.getRole());
-            group.put(status.getProtocol().equals("pbft") ? "view" : "term", status.getTerm());
+            group.put(ProtocolTraits.of(status.getProtocol()).wordForTerm(), status.getTerm());
             group.put("epoch", status.getEpoch());
             group.put("leader", status.getLeader());
             group.put("commitIndex", status.getCommitIndex());

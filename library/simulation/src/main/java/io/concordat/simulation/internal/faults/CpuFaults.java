@@ -3,6 +3,7 @@ package io.concordat.simulation.internal.faults;
 import static io.concordat.simulation.internal.faults.FaultContext.MILLI;
 
 import io.concordat.config.internal.FaultModel;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.simulation.internal.cluster.SimulatedCluster;
 import io.concordat.simulation.internal.cluster.SimulatedNode;
@@ -74,7 +75,7 @@ final class CpuFaults {
                 .filter(node -> node.equals(next)
                         || node.cpu().filter(MachineCpu::isSlow).isPresent())
                 .count();
-        boolean pbft = cluster.plan.protocol.name().equals("pbft");
+        boolean pbft = ProtocolTraits.of(cluster.plan.protocol.name()).isByzantine();
         return !sharing && (!pbft || slow <= FaultModel.BYZANTINE.tolerated(cluster.nodes.size()));
     }
 

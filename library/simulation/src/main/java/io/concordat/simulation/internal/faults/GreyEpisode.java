@@ -8,6 +8,8 @@ import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.LeaderOrder;
 import io.concordat.change.internal.settings.Rotation;
+import io.concordat.config.internal.FaultModel;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.error.ErrorCode;
 import io.concordat.protocol.Protocol.Role;
 import io.concordat.simulation.internal.clients.SimulatedClient;
@@ -20,7 +22,6 @@ import io.concordat.simulation.internal.plan.GreyFault;
 import io.concordat.simulation.internal.plan.SimulationPlan;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Half breaks one host of a healthy cluster under a light, steady load, and tells {@link HealthInvariants} what
@@ -61,8 +62,9 @@ public final class GreyEpisode {
     /** Whether one member may fail, and nothing else in this seed stretches the usual times. */
     boolean possible() {
         SimulationPlan plan = cluster.plan;
-        int fewest = Map.of("raft", 3, "pbft", 4).getOrDefault(plan.protocol.name(), Integer.MAX_VALUE);
-        return plan.nodes >= fewest
+        ProtocolTraits traits = ProtocolTraits.of(plan.protocol.name());
+        return traits.isBuiltIn()
+                && FaultModel.of(traits.isByzantine()).tolerated(plan.nodes) > 0
                 && !cluster.byzantine.any()
                 && !plan.hostileClient
                 && plan.load == null
@@ -151,7 +153,7 @@ public final class GreyEpisode {
      */
     private boolean hasTurn(SimulatedNode broken) {
         Configuration first = cluster.first();
-        if (!cluster.plan.protocol.name().equals("pbft")
+        if (!ProtocolTraits.of(cluster.plan.protocol.name()).isByzantine()
                 || Rotation.intervalNanos(first.settings()) == Long.MAX_VALUE) {
             return false;
         }

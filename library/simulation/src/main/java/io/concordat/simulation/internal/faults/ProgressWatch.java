@@ -3,6 +3,7 @@ package io.concordat.simulation.internal.faults;
 import io.concordat.change.Configuration;
 import io.concordat.change.internal.EpochStart;
 import io.concordat.change.internal.LeaderOrder;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.protocol.Protocol;
 import io.concordat.simulation.internal.clients.OpenLoad;
 import io.concordat.simulation.internal.clients.SimulatedClient;
@@ -103,7 +104,7 @@ public final class ProgressWatch {
         Configuration first = cluster.first();
         List<Integer> primaries = LeaderOrder.of(first.membership(), group, EpochStart.of(first));
         SimulatedNode primary = cluster.node(primaries.get((int) (view % primaries.size())));
-        return cluster.plan.protocol.name().equals("pbft")
+        return ProtocolTraits.of(cluster.plan.protocol.name()).isByzantine()
                 && primary.cpu().filter(MachineCpu::isSlow).isPresent();
     }
 

@@ -12,6 +12,7 @@ import io.concordat.bytes.MalformedException;
 import io.concordat.change.internal.Handover;
 import io.concordat.change.internal.parts.Revisions;
 import io.concordat.change.internal.settings.Rotation;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.pbft.PbftMessage.Vote;
 import io.concordat.protocol.Effect;
 import io.concordat.protocol.Event;
@@ -266,12 +267,15 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         }
     }
 
+    private boolean datesEveryCall(long epoch, int revision) {
+        ProtocolTraits traits =
+                ProtocolTraits.of(world.decisions.configuration(epoch).roster().protocol());
+        return revision >= Revisions.DATE_OR_REFUSAL ? traits.isByzantine() : traits.isBuiltIn();
+    }
+
     /** Its state machine is called for an entry of {@code ofEpoch}. */
     void calls(long ofEpoch, Expiry context) {
-        Set<String> dated = context.revision() >= Revisions.DATE_OR_REFUSAL ? Set.of("pbft") : Set.of("raft", "pbft");
-        if (context.revision() >= Revisions.CLUSTER_CLOCK
-                && dated.contains(
-                        world.decisions.configuration(ofEpoch).roster().protocol())) {
+        if (context.revision() >= Revisions.CLUSTER_CLOCK && datesEveryCall(ofEpoch, context.revision())) {
             invariants.dates.called(node, context.hasDate());
         }
     }

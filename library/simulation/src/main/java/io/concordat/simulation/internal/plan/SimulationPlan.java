@@ -5,6 +5,7 @@ import io.concordat.api.StateMachine;
 import io.concordat.change.internal.settings.AgreedLimits;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.memory.internal.MemoryPlan;
 import io.concordat.protocol.ProtocolFactory;
 import io.concordat.simulation.ByzantineBehaviour;
@@ -171,7 +172,7 @@ public final class SimulationPlan implements Cloneable {
 
     /** Other protocols need not support changes, leaders' tasks or transfers of the leadership. */
     boolean hasBuiltInProtocol() {
-        return Set.of("raft", "pbft").contains(protocol.name());
+        return ProtocolTraits.of(protocol.name()).isBuiltIn();
     }
 
     public SimulationPlan with(Consumer<SimulationPlan> change) {

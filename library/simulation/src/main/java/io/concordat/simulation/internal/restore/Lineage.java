@@ -13,6 +13,7 @@ import io.concordat.client.internal.change.ChangeRequests;
 import io.concordat.client.internal.core.ClientCore;
 import io.concordat.client.internal.group.ClientGroup;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.engine.internal.host.restore.ReplayedNode;
 import io.concordat.engine.internal.host.restore.SavedStates;
 import io.concordat.engine.internal.log.disk.StorageException;
@@ -84,7 +85,7 @@ public final class Lineage {
     private Roster fullRoster() {
         return new Roster(
                 protocol,
-                IntStream.rangeClosed(1, protocol.equals("pbft") ? Generation.MOST_NODES : 3)
+                IntStream.rangeClosed(1, ProtocolTraits.of(protocol).isByzantine() ? Generation.MOST_NODES : 3)
                         .mapToObj(this::voter)
                         .toList());
     }

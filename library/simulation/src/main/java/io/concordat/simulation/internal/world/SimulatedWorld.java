@@ -12,6 +12,7 @@ import io.concordat.change.internal.parts.Threshold;
 import io.concordat.change.internal.settings.PbftDefences;
 import io.concordat.config.Limits;
 import io.concordat.config.Settings;
+import io.concordat.config.internal.ProtocolTraits;
 import io.concordat.runtime.HostRuntime.RandomSource;
 import io.concordat.runtime.HostRuntime.SeededRandom;
 import io.concordat.services.Services;
@@ -186,7 +187,7 @@ public abstract class SimulatedWorld implements VirtualTime.Observer {
 
     /** Whether the leader of {@code group} omits its own pauses from cluster time. */
     public boolean omitsPauses(int group) {
-        return decisions.present(group).roster().protocol().equals("raft");
+        return ProtocolTraits.of(decisions.present(group).roster().protocol()).trustsMembers();
     }
 
     public long electionNanos(int group) {
