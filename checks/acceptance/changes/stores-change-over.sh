@@ -2,7 +2,7 @@
 # Shows: three processes hand the stores of release 0.15 over to their nodes under load, survive the loss of all other files, and one is recovered with a heap of 64 MiB; needs the git history or `RELEASE_HOME`
 # Scale: 1
 #
-# 400,000 entries of 500 bytes, times SCALE. The steps are those of docs/use/durable-state.md. RELEASE_HOME names a
+# 400,000 entries of 500 bytes, times SCALE. The steps are those of docs/use/low-level.md. RELEASE_HOME names a
 # checkout of release 0.15.
 #   [RELEASE_HOME=DIR] checks/acceptance/run stores-change-over
 . "$(dirname "$0")/../lib/lib.sh"
@@ -15,7 +15,7 @@ if [ -z "${RELEASE_HOME:-}" ]; then
   mkdir "$RELEASE_HOME" && git -C "$ROOT" archive 667c76e51 | tar xf - -C "$RELEASE_HOME" || exit 2
 fi
 ENTRIES=$(scaled 400000 40000)
-STEPS=$(sed -n '/^ *mkdir -p/,/^ *sync/p' "$ROOT/docs/use/durable-state.md")
+STEPS=$(sed -n '/^ *mkdir -p/,/^ *sync/p' "$ROOT/docs/use/low-level.md")
 C=$WORK/cluster
 env -u CONCORDAT_CLASSPATH "$RELEASE_HOME/bin/concordat" init "$C" --group series --base-port "$(free_base_port)" \
   > /dev/null || exit 1

@@ -12,7 +12,7 @@ public final class UpgradeRisks {
     public static final String OF_FREEZING = "From engine revision 9 on, another thread that calls"
             + " store.state().freeze() during a command may see its unfinished writes, so members can diverge and"
             + " readers can see half a command. Before that revision runs, let such threads call"
-            + " store.freezeLastBatch(), or hand them the command's own view: see docs/use/durable-state.md.";
+            + " store.freezeLastBatch(), or hand them the command's own view: see docs/use/low-level.md.";
 
     private UpgradeRisks() {}
 

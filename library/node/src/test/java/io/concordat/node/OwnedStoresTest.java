@@ -123,7 +123,7 @@ class OwnedStoresTest {
             assertThat(own).doesNotExist();
 
             Files.move(old.resolve("other-name"), old.resolve(GROUP));
-            String page = Files.readString(Path.of("../../docs/use/durable-state.md"));
+            String page = Files.readString(Path.of("../../docs/use/low-level.md"));
             int steps = page.indexOf("mkdir -p");
             ProcessBuilder shell = new ProcessBuilder("sh", "-ec", page.substring(steps, page.indexOf("```", steps)));
             shell.environment()

@@ -45,7 +45,7 @@ final class HelperThreads {
         calls.warn("another thread has frozen the durable store while the state machine was waiting or slow, so"
                 + " Concordat had to guess whether it is a helper or a reader. A reader may then see a part of a batch,"
                 + " and members can diverge. Let readers call store.freezeLastBatch(), and let a command hand its own"
-                + " view to its helpers: see \"Open a store by hand\" in docs/use/durable-state.md.");
+                + " view to its helpers: see \"Open a store by hand\" in docs/use/low-level.md.");
         return activity != CallActivity.AWAITS_OUR_LOCK || runsTask(call);
     }
 
