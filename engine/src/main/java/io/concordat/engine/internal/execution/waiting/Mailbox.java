@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,8 @@ final class Mailbox<W> {
 
     /** A client that asks no question for so long is gone. */
     private static final long ABANDONED_NANOS = 5_000_000_000L;
+    /** Naming all calls again costs the applying loop, so the next time waits this long for each of them. */
+    private static final long PAUSE_PER_REPEATED_NANOS = 50_000;
 
     final Bytes clientKey;
     final Map<Long, W> calls = new LinkedHashMap<>();
@@ -33,20 +36,26 @@ final class Mailbox<W> {
     private final Clock clock;
     private final WakeUp wakeUp;
     private final Runnable abandoned;
+    private final Function<W, Hints.Notice> lastNews;
     private final Map<Long, Hints.Notice> urgent = new LinkedHashMap<>();
     private final Map<Long, Hints.Notice> confirmations = new LinkedHashMap<>();
     private @Nullable OpenHintQuestion open;
     private @Nullable ClientConnection connection;
     private boolean afresh = true;
+    private boolean owesAllNews;
+    private long repeatAt;
     private long askedAt;
     private long confirmAt;
 
-    Mailbox(Bytes clientKey, Loop loop, Clock clock, Runnable abandoned) {
+    /** @param lastNews what the client should know of a call now */
+    Mailbox(Bytes clientKey, Loop loop, Clock clock, Function<W, Hints.Notice> lastNews, Runnable abandoned) {
+        this.lastNews = lastNews;
         this.clientKey = clientKey;
         this.clock = clock;
         this.abandoned = abandoned;
         this.wakeUp = new WakeUp(loop, clock, this::send);
         this.askedAt = clock.monotonicNanos();
+        this.repeatAt = askedAt;
         wakeUp.by(askedAt + ABANDONED_NANOS);
     }
 
@@ -77,7 +86,7 @@ final class Mailbox<W> {
         open = question;
         connection = question.from();
         askedAt = clock.monotonicNanos();
-        afresh |= question.question().afresh();
+        owesAllNews |= question.question().afresh();
     }
 
     boolean isOf(ClientConnection client) {
@@ -95,6 +104,15 @@ final class Mailbox<W> {
                 wakeUp.by(askedAt + ABANDONED_NANOS);
             }
             return;
+        }
+        if (owesAllNews && now < repeatAt) {
+            wakeUp.by(repeatAt);
+            return;
+        } else if (owesAllNews) {
+            calls.values().forEach(call -> add(lastNews.apply(call)));
+            owesAllNews = false;
+            afresh = true;
+            repeatAt = now + calls.size() * PAUSE_PER_REPEATED_NANOS;
         }
         long latest = askedAt + HintQuestion.LONGEST_WAIT.toNanos();
         long due = afresh || !urgent.isEmpty() ? now : confirmations.isEmpty() ? latest : Math.min(latest, confirmAt);

@@ -118,12 +118,6 @@ public final class WaitingCalls {
             return;
         }
         asked.question().ended().forEach(call -> end(mailbox, call));
-        if (asked.question().afresh()) {
-            mailbox.calls
-                    .values()
-                    .forEach(waiter ->
-                            tell(waiter, hinted.containsKey(waiter) ? Hints.News.CHANGED : Hints.News.WATCHED));
-        }
         mailbox.asked(asked);
         withNews.add(mailbox);
         giveHints();
@@ -133,7 +127,7 @@ public final class WaitingCalls {
         Mailbox<Waiter> mailbox = mailboxes.get(address);
         if (mailbox == null && room.take(address.clientKey, MAILBOX)) {
             Address kept = new Address(address.clientKey.compact(), address.mailbox);
-            mailbox = new Mailbox<>(kept.clientKey, loop, clock, () -> closeSoon(() -> List.of(kept)));
+            mailbox = new Mailbox<>(kept.clientKey, loop, clock, this::lastNews, () -> closeSoon(() -> List.of(kept)));
             mailboxes.put(kept, mailbox);
         }
         return mailbox;
@@ -250,6 +244,11 @@ public final class WaitingCalls {
             seen.watch.endedHints++;
             toCheck.add(seen.watch);
         }
+    }
+
+    private Hints.Notice lastNews(Waiter waiter) {
+        return new Hints.Notice(
+                waiter.call, waiter.round, hinted.containsKey(waiter) ? Hints.News.CHANGED : Hints.News.WATCHED);
     }
 
     private void tell(Waiter waiter, Hints.News news) {
