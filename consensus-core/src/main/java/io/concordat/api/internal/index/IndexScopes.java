@@ -12,6 +12,7 @@ import io.concordat.api.internal.WholeText;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.parts.Revisions;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -124,6 +125,7 @@ public final class IndexScopes implements Duty {
 
     @Override
     public int run(Bytes id, Expiry now, int budget) {
+        Invariant.check(!isDeclared(id), "the entries of an index in use are removed");
         EngineCall.of(now).hide();
         KeyedState entries = entries(id);
         int[] removed = {0};

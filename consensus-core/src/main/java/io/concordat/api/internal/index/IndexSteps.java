@@ -8,6 +8,7 @@ import io.concordat.api.internal.EngineCall;
 import io.concordat.api.internal.index.IndexProgress.Obstacle;
 import io.concordat.api.internal.index.IndexProgress.Phase;
 import io.concordat.bytes.Bytes;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.text.internal.Thrown;
 import java.util.List;
 import java.util.Objects;
@@ -78,6 +79,10 @@ public final class IndexSteps implements Duty {
             position = step.fill();
             cost += step.cost();
         }
+        Invariant.check(position.phase() != Phase.DROPPING, "a step works on an index that is being dropped");
+        Invariant.check(
+                position.phase() == Phase.FILLING || position.obstacle() == Obstacle.NONE,
+                "only the filling stops at a row");
         index.store(position);
         return cost;
     }
@@ -132,6 +137,7 @@ public final class IndexSteps implements Duty {
         }
 
         IndexProgress fill() {
+            Invariant.check(from.phase() == Phase.FILLING, "an index is filled before its stale entries are removed");
             index.map.state.scan(KeyRange.all().from(from.next()), (row, stored) -> {
                 if (continuesWith(row)) {
                     bytes += row.length() + stored.length();

@@ -19,6 +19,7 @@ import io.concordat.api.internal.rows.MapRows;
 import io.concordat.api.internal.rows.RowSource;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.parts.Revisions;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.text.internal.Thrown;
 import java.util.ArrayList;
 import java.util.List;
@@ -236,6 +237,7 @@ public final class StoredIndex<I, V> implements RowSource<I, V> {
      * @param exact whether the rules of {@link Revisions#EXACT_INDEXES} apply
      */
     List<RowWrite.Edit> edits(MapIndexes.RowChange change, boolean exact) {
+        Invariant.check(change.before() != null || change.after() != null, "an index follows a row that never was");
         Bytes row = change.row();
         Bytes before = null;
         boolean isKnown = true;

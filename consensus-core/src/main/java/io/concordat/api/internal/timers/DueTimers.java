@@ -12,6 +12,7 @@ import io.concordat.api.internal.Keys;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +129,7 @@ public final class DueTimers<K> implements Duty {
         }
         List<Bytes> due = delays.due(now.clusterNanos(), most - Math.min(byDate.size(), most / 2));
         due.addAll(byDate.subList(0, Math.min(byDate.size(), most - due.size())));
+        Invariant.check(due.size() <= most, "%d timers exceed their budget of %d", due.size(), most);
         return due;
     }
 
@@ -159,6 +161,7 @@ public final class DueTimers<K> implements Duty {
         EngineCall.of(now).hide();
         int failures = failuresOf(key);
         long pause = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << Math.min(failures, 16));
+        Invariant.check(pause > 0, "a failed timer would run again in the same batch");
         removeDue(key, now);
         delays.set(key, now.clusterNanos() + pause);
         delays.failures.put(key, new ByteWriter(Long.BYTES).u64(failures + 1).toBytes());

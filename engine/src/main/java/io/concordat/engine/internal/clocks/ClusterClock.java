@@ -4,6 +4,7 @@ import io.concordat.batch.internal.BatchDate;
 import io.concordat.config.internal.FaultModel;
 import io.concordat.protocol.Dates;
 import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -232,6 +233,9 @@ public final class ClusterClock {
         } else if (basis == Basis.NO_DATE) {
             return withoutDate.get();
         }
+        Invariant.check(
+                basis != Basis.LAST_AGREED_DATE || faults == FaultModel.CRASH,
+                "a date was carried forward where backups cannot check it");
         long present = now + (basis == Basis.LAST_AGREED_DATE ? carried : clocks.median());
         return new Dates(BatchDate.nearest(present), now + clocks.earliest(faults), now + clocks.latest(faults));
     }

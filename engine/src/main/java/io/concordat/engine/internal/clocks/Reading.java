@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.clocks;
 
 import io.concordat.batch.internal.BatchDate;
+import io.concordat.runtime.internal.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ record Reading(Offsets clock, @Nullable Long wordAhead, boolean disputes, long a
     private static final long DRIFT = 5;
 
     static Reading of(long wallMillis, long agreedMillis, long askedAt, long answeredAt) {
+        Invariant.check(askedAt <= answeredAt, "a clock was asked at %d, after its answer at %d", askedAt, answeredAt);
         long wall = BatchDate.nearest(wallMillis);
         Long wordAhead = BatchDate.isDate(agreedMillis) ? agreedMillis - wall : null;
         return new Reading(
@@ -31,6 +33,7 @@ record Reading(Offsets clock, @Nullable Long wordAhead, boolean disputes, long a
 
     /** An answer that has waited on a slow link keeps the precision of earlier ones, unless the clock was set since. */
     Reading after(Reading earlier) {
+        Invariant.check(earlier.askedAt <= askedAt, "a reading of %d replaces one of %d", askedAt, earlier.askedAt);
         long drift = (answeredAt - earlier.answeredAt) / DRIFT + 1;
         long from = Math.max(clock.least(), earlier.clock.least() - drift);
         long to = Math.min(clock.most(), earlier.clock.most() + drift);
@@ -39,6 +42,7 @@ record Reading(Offsets clock, @Nullable Long wordAhead, boolean disputes, long a
 
     /** This reading if the monotonic clock may have stood still for {@code lost} since the question. */
     Reading afterLosing(long lost) {
+        Invariant.check(lost >= 0, "lost time can only widen a reading");
         long most = Math.min(clock.most() + lost, BatchDate.nearest(Long.MAX_VALUE) - askedAt);
         return new Reading(new Offsets(clock.least(), most), wordAhead, disputes, askedAt, answeredAt);
     }

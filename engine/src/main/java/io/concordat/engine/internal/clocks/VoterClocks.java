@@ -1,6 +1,7 @@
 package io.concordat.engine.internal.clocks;
 
 import io.concordat.config.internal.FaultModel;
+import io.concordat.runtime.internal.Invariant;
 import java.util.Arrays;
 import java.util.List;
 
@@ -21,6 +22,7 @@ final class VoterClocks {
 
     /** @param expected stands for each clock whose reading is wide and allows it, so that those favour no clock */
     VoterClocks(List<Offsets> heard, int voters, long own, long expected) {
+        Invariant.check(heard.size() <= voters, "%d clocks count for %d voters", heard.size(), voters);
         this.heard = heard;
         this.voters = voters;
         this.own = own;
@@ -66,11 +68,13 @@ final class VoterClocks {
 
     /** With an even number of clocks, any value between the middle two is a median. This is the nearest to the own. */
     long median() {
+        Invariant.check(sorted.length > 0, "a median needs a clock");
         return Math.max(sorted[(sorted.length - 1) / 2], Math.min(own, sorted[sorted.length / 2]));
     }
 
     /** The earliest clock that is left without those that {@code faults} allows to lie. */
     long earliest(FaultModel faults) {
+        Invariant.check(suffice(faults), "too few clocks bound the date, so liars could choose it");
         return sorted[faults.oneCorrect(voters) - 1];
     }
 
@@ -87,6 +91,7 @@ final class VoterClocks {
     }
 
     long latest(FaultModel faults) {
+        Invariant.check(suffice(faults), "too few clocks bound the date, so liars could choose it");
         return sorted[sorted.length - faults.oneCorrect(voters)];
     }
 }

@@ -8,6 +8,7 @@ import io.concordat.bytes.Bytes;
 import io.concordat.engine.internal.execution.DutyAgenda.Item;
 import io.concordat.engine.internal.execution.DutyAgenda.Times;
 import io.concordat.engine.internal.execution.usage.CallKind;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -93,6 +94,7 @@ final class Duties {
      * @param withCallbacks false if the program's callbacks must wait for a batch with a date
      */
     boolean run(boolean withCallbacks) {
+        Invariant.check(round == null, "timers run within a callback");
         DutyAgenda used = agenda();
         List<Item> due = used.due(
                 moment.clusterNanos(), () -> moment.hasDate() ? moment.date().toEpochMilli() : Long.MIN_VALUE);
@@ -110,6 +112,7 @@ final class Duties {
                 return present.turn(due.get(duty), pieces, most);
             });
             present.finish();
+            Invariant.check(!present.isTrial, "commands would run on a machine whose callback was undone");
             return present.done;
         } finally {
             round = null;
@@ -144,6 +147,7 @@ final class Duties {
         }
 
         int turn(Item item, int pieces, int most) {
+            Invariant.check(pieces > 0 && most > 0, "a duty gets %d pieces and a budget of %d", pieces, most);
             List<Bytes> keys = new ArrayList<>();
             done &= call(item, null, (duty, now) -> keys.addAll(duty.due(now, pieces))) == Called.DONE;
             int spent = 0;

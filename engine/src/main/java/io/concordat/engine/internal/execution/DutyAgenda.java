@@ -7,6 +7,7 @@ import io.concordat.api.internal.StatePlace;
 import io.concordat.engine.internal.state.MerkleState;
 import io.concordat.engine.internal.state.WrittenScopes;
 import io.concordat.engine.internal.state.store.StoreState;
+import io.concordat.runtime.internal.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -176,6 +177,7 @@ final class DutyAgenda {
         if (item.times.date != Long.MAX_VALUE) {
             byDate.add(item);
         }
+        Invariant.check(byDeadline.size() <= items.size() && byDate.size() <= items.size(), "a duty is queued twice");
         return item.times;
     }
 }

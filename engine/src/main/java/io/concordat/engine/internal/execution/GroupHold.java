@@ -152,6 +152,9 @@ final class GroupHold {
     }
 
     private void store(HoldStatus next) {
+        Invariant.check(
+                next.certificate() != null || (next.number() == 0 && next.untilNanos() == 0),
+                "a hold begins without the signatures of all voters");
         status = next;
         next.write(state);
     }

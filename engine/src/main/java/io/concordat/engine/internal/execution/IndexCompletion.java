@@ -7,6 +7,7 @@ import io.concordat.api.internal.Schema;
 import io.concordat.bytes.Bytes;
 import io.concordat.change.internal.parts.Revisions;
 import io.concordat.engine.internal.state.MerkleState;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.text.internal.Logs;
 import java.io.IOException;
 import java.util.List;
@@ -60,6 +61,7 @@ final class IndexCompletion {
 
     /** Call it right after the machine has opened. It takes over {@code offered}. */
     void use(PreparedIndexes offered, String version) {
+        Invariant.check(prepared == null, "prepared entries are replaced, and their files would stay");
         if (isAwaited() && offered.fit(version, state.freeze())) {
             prepared = offered;
         } else {
@@ -102,6 +104,7 @@ final class IndexCompletion {
      * @param trusted the names of the indexes that the operator has chosen not to prepare
      */
     boolean run(boolean beginsEpoch, List<String> trusted) {
+        Invariant.check(moment.revision() >= Revisions.PREPARED_UPGRADES, "an old log builds its indexes in steps");
         hasCalled = false;
         try (PreparedIndexes ready = prepared) {
             prepared = null;

@@ -2,6 +2,7 @@ package io.concordat.engine.internal.execution.waiting;
 
 import io.concordat.bytes.Bytes;
 import io.concordat.feed.internal.HintQuestion;
+import io.concordat.runtime.internal.Invariant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +44,8 @@ public final class WaitRoom {
     synchronized void giveBack(Bytes key, Use taken) {
         Use then = Objects.requireNonNull(byKey.get(key), "room was given back twice")
                 .plus(taken, -1);
+        Invariant.check(
+                then.mailboxes >= 0 && then.calls >= 0 && then.bytes >= 0, "a key gives back more than it has taken");
         bytes -= taken.bytes;
         byKey.compute(key, (same, before) -> then.equals(Use.NOTHING) ? null : then);
     }

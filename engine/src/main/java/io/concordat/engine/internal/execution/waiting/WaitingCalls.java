@@ -7,6 +7,7 @@ import io.concordat.error.ErrorCode;
 import io.concordat.feed.internal.Hints;
 import io.concordat.runtime.HostRuntime.Clock;
 import io.concordat.runtime.HostRuntime.Loop;
+import io.concordat.runtime.internal.Invariant;
 import io.concordat.runtime.internal.WakeUp;
 import io.concordat.transport.Transport.ClientConnection;
 import java.util.HashMap;
@@ -203,7 +204,7 @@ public final class WaitingCalls {
         }
         Waiter waiter = new Waiter(mailbox, request.call(), request.round(), twins);
         twins.waiters.add(waiter);
-        mailbox.calls.put(waiter.call, waiter);
+        Invariant.check(mailbox.calls.put(waiter.call, waiter) == null, "a call waits twice, and would leak its room");
         tell(waiter, Hints.News.WATCHED);
     }
 
@@ -240,6 +241,7 @@ public final class WaitingCalls {
             toFollow.add(waiter.twins);
         }
         for (Seen seen : waiter.holdsUp) {
+            Invariant.check(seen.watch.openHints > 0, "a hint ends that its watch has not counted");
             seen.watch.openHints--;
             seen.watch.endedHints++;
             toCheck.add(seen.watch);
@@ -266,6 +268,7 @@ public final class WaitingCalls {
     /** Between batches: after each one, and after the queries that were answered together. */
     public void giveHints() {
         if (mailboxes.isEmpty()) {
+            Invariant.check(byRequest.isEmpty() && hinted.isEmpty(), "a call waits without a mailbox");
             toCheck.clear();
             return;
         }
@@ -322,6 +325,7 @@ public final class WaitingCalls {
             return;
         }
         Waiter oldest = twins.waiters.iterator().next();
+        Invariant.check(!hinted.containsKey(oldest), "a command gets a second hint for one attempt");
         oldest.holdsUp = twins.reads;
         oldest.holdsUp.forEach(seen -> seen.watch.openHints++);
         hinted.put(oldest, now + TURN_NANOS);

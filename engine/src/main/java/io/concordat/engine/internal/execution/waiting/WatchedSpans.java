@@ -6,6 +6,7 @@ import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
 import io.concordat.engine.internal.state.StateObserver;
+import io.concordat.runtime.internal.Invariant;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -49,6 +50,7 @@ final class WatchedSpans<R> implements StateObserver {
     }
 
     SpanReads begin(RunningAttempt attempt) {
+        Invariant.check(reads == null, "an attempt begins within another one");
         SpanReads begun = new SpanReads(attempt);
         hasHadAttempts = true;
         reads = begun;

@@ -16,6 +16,7 @@ import io.concordat.engine.internal.state.store.StoreState;
 import io.concordat.engine.internal.state.store.WrittenKeys;
 import io.concordat.machine.internal.MachineOnDisk;
 import io.concordat.runtime.HostRuntime.Clock;
+import io.concordat.runtime.internal.Invariant;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -206,6 +207,7 @@ final class GroupPreparation {
     }
 
     private void plan(Round next) {
+        Invariant.check(changes.isEmpty(), "a round begins before the changed keys of the last one are checked");
         isTracked = next.isTracked();
         NavigableSet<Bytes> changed = before == null || !isTracked ? null : next.changedSince(before);
         Set<String> continued = new HashSet<>(
@@ -284,6 +286,7 @@ final class GroupPreparation {
 
     /** Advances the first scan that has not ended. */
     void scan() throws IOException {
+        Invariant.check(before == null, "a scan moves its cursor while changed keys are compared with it");
         Round now = Objects.requireNonNull(round);
         String id = unscanned.element();
         Check check = Objects.requireNonNull(now.checks().get(id));
@@ -360,6 +363,7 @@ final class GroupPreparation {
 
     /** Leaves the prepared entries for the switch. The scans have ended, and the group is held. */
     void offer() {
+        Invariant.check(unscanned.isEmpty() && changes.isEmpty(), "entries are offered before all rows are checked");
         if (round != null && edits != null && offer == null) {
             offer = new Offer(
                     round.machine().version(), round.machine().equalEntries(), Map.copyOf(choice().numbers), edits);
