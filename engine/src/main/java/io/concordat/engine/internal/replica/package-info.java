@@ -2,6 +2,7 @@
  * One replica of one group. The way of a client's command:
  *
  * <ol>
+ *   <li>{@code host.ClientEntrance} hands its frame to the group, whose present replica takes it.
  *   <li>{@code ClientRequests} has its bundle checked: {@code intake.AccessRules} for role, key and size, and {@code
  *       intake.Admission} for room and signature.
  *   <li>{@code intake.PendingBundles} keeps the bundle from then on, and {@code intake.Batcher} takes it into a batch.
