@@ -1,6 +1,6 @@
 package io.concordat.api;
 
-import io.concordat.api.internal.Keys;
+import io.concordat.api.internal.RangeEnd;
 import io.concordat.api.internal.WholeText;
 import io.concordat.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +76,7 @@ public final class KeyRange {
 
     /** Without {@code key} and those above it. */
     public KeyRange before(Bytes key) {
-        return Keys.isBelowEnd(this, key) ? new KeyRange(start, key, limit, reversed, boundedByText) : this;
+        return RangeEnd.isAbove(this, key) ? new KeyRange(start, key, limit, reversed, boundedByText) : this;
     }
 
     public KeyRange before(String key) {

@@ -3,7 +3,6 @@ package io.concordat.api;
 import io.concordat.api.internal.AnswerSize;
 import io.concordat.api.internal.Keys;
 import io.concordat.api.internal.LayoutFormat;
-import io.concordat.api.internal.OldRevisionCall;
 import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.rows.Cursors;
@@ -53,7 +52,7 @@ public sealed class Rows<I, V> permits Index {
     }
 
     private boolean isChecked() {
-        return !OldRevisionCall.isBefore(Revisions.CHECKED_SELECTIONS, source.state());
+        return !OpenCall.isBefore(Revisions.CHECKED_SELECTIONS, source.state());
     }
 
     /** Where an exception would stop the member, a client's bounds must not cause one. */

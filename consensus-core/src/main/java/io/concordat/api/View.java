@@ -1,6 +1,6 @@
 package io.concordat.api;
 
-import io.concordat.api.internal.Keys;
+import io.concordat.api.internal.RangeEnd;
 import io.concordat.bytes.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,18 +30,18 @@ public interface View extends AutoCloseable {
             scan(
                     range.commonPrefix(),
                     range.start(),
-                    (key, value) -> Keys.isBelowEnd(range, key) && visitor.visit(key, value) && --left[0] > 0);
+                    (key, value) -> RangeEnd.isAbove(range, key) && visitor.visit(key, value) && --left[0] > 0);
             return;
         }
         Deque<Map.Entry<Bytes, Bytes>> last = new ArrayDeque<>();
         scan(range.commonPrefix(), range.start(), (key, value) -> {
-            if (Keys.isBelowEnd(range, key)) {
+            if (RangeEnd.isAbove(range, key)) {
                 last.addFirst(Map.entry(key, value));
             }
             if (last.size() > range.limit()) {
                 last.removeLast();
             }
-            return Keys.isBelowEnd(range, key);
+            return RangeEnd.isAbove(range, key);
         });
         for (Map.Entry<Bytes, Bytes> entry : last) {
             if (!visitor.visit(entry.getKey(), entry.getValue())) {

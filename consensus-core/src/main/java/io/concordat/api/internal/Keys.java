@@ -1,7 +1,6 @@
 package io.concordat.api.internal;
 
 import io.concordat.api.Codec;
-import io.concordat.api.KeyRange;
 import io.concordat.api.KeyedState;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.MalformedException;
@@ -14,11 +13,6 @@ public final class Keys {
     private static final int LONGEST_SHOWN = 100;
 
     private Keys() {}
-
-    public static boolean isBelowEnd(KeyRange range, Bytes key) {
-        Bytes end = range.end();
-        return end == null || key.compareTo(end) < 0;
-    }
 
     /** A stored key, for a message. A client may have chosen it, so it is cut, and has no control characters. */
     public static String describe(Codec<?> keys, Bytes key) {
@@ -40,7 +34,7 @@ public final class Keys {
 
     /** As {@link #describe}, for an exception, whose text a machine may have used as a reply in an old log. */
     public static String describeToMachine(Codec<?> keys, Bytes key, KeyedState state) {
-        if (!OldRevisionCall.isBefore(Revisions.EXACT_INDEXES, state)) {
+        if (!OpenCall.isBefore(Revisions.EXACT_INDEXES, state)) {
             return describe(keys, key);
         }
         try {
@@ -55,7 +49,7 @@ public final class Keys {
     public static <K> Bytes encode(Codec<K> keys, K key, KeyedState state) {
         if (!(key instanceof String text) || WholeText.halfIn(text) < 0) {
             return keys.encode(key);
-        } else if (OldRevisionCall.isBefore(Revisions.WHOLE_TEXTS, state)) {
+        } else if (OpenCall.isBefore(Revisions.WHOLE_TEXTS, state)) {
             return keys == Codec.UTF8 ? Bytes.utf8(text) : keys.encode(key);
         }
         Bytes encoded = keys.encode(key);

@@ -1,6 +1,5 @@
 package io.concordat.api.internal;
 
-import io.concordat.api.KeyedState;
 import io.concordat.change.internal.parts.Revisions;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +27,6 @@ public record OldRevisionCall(
     public static boolean isBefore(int first) {
         OldRevisionCall old = CURRENT.get();
         return old != null && old.revision < first;
-    }
-
-    /** As above, but also right on a helper thread of the machine that owns the state. */
-    public static boolean isBefore(int first, KeyedState state) {
-        Schema schema = CURRENT.get() == null ? OpenCall.schemaOf(state) : null;
-        return schema == null ? isBefore(first) : schema.revision() < first;
     }
 
     /** Whether a library has decided about irregular bytes in this log. */

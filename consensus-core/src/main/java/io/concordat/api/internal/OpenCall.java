@@ -51,6 +51,12 @@ public final class OpenCall {
         return call != null ? call.schema : state instanceof WatchedState watched ? watched.schema() : null;
     }
 
+    /** As {@link OldRevisionCall#isBefore}, but also right on a helper thread of the machine that owns the state. */
+    public static boolean isBefore(int firstRevision, KeyedState state) {
+        Schema schema = OldRevisionCall.current() == null ? schemaOf(state) : null;
+        return schema == null ? OldRevisionCall.isBefore(firstRevision) : schema.revision() < firstRevision;
+    }
+
     /** Throws {@link IllegalStateException} if a running machine makes this {@code part} after its {@code open}. */
     public static void require(KeyedState state, String part) {
         if (CURRENT.get() == null && schemaOf(state) != null) {

@@ -2,7 +2,7 @@ package io.concordat.api.internal.index;
 
 import io.concordat.api.KeyRange;
 import io.concordat.api.View;
-import io.concordat.api.internal.Keys;
+import io.concordat.api.internal.RangeEnd;
 import io.concordat.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -74,7 +74,7 @@ final class ComputedEntries implements View {
     @Override
     public void scan(KeyRange range, Visitor visitor) {
         Bytes end = range.end();
-        if (!Keys.isBelowEnd(range, range.start())) {
+        if (!RangeEnd.isAbove(range, range.start())) {
             return;
         }
         NavigableMap<Bytes, Bytes> part =

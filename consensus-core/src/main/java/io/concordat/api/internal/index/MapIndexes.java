@@ -100,7 +100,7 @@ public final class MapIndexes {
             rows.put(row, after);
             return false;
         }
-        boolean exact = !OldRevisionCall.isBefore(Revisions.EXACT_INDEXES, rows);
+        boolean exact = !OpenCall.isBefore(Revisions.EXACT_INDEXES, rows);
         RowChange change = new RowChange(row, before, after, new Decoded(), new Decoded());
         RowWrite write = new RowWrite();
         byName.values().forEach(index -> write.add(index.edits(change, exact)));

@@ -10,7 +10,6 @@ import io.concordat.api.View;
 import io.concordat.api.internal.KeyFunctionCall;
 import io.concordat.api.internal.Keys;
 import io.concordat.api.internal.Mistake;
-import io.concordat.api.internal.OldRevisionCall;
 import io.concordat.api.internal.OpenCall;
 import io.concordat.api.internal.Schema;
 import io.concordat.api.internal.WatchedState;
@@ -190,8 +189,7 @@ public final class StoredIndex<I, V> implements RowSource<I, V> {
     @Nullable
     Bytes entryFor(Bytes row, Bytes stored, MapIndexes.Decoded decoded) {
         V value = decoded.by(map, row, stored);
-        KeyFunctionCall call =
-                new KeyFunctionCall(this::name, !OldRevisionCall.isBefore(Revisions.EXACT_INDEXES, map.state));
+        KeyFunctionCall call = new KeyFunctionCall(this::name, !OpenCall.isBefore(Revisions.EXACT_INDEXES, map.state));
         Bytes encoded = call.<@Nullable Bytes>run(() -> {
             I key = definition.keyOf.apply(value);
             return key == null ? null : Keys.encode(definition.keys, key, map.state);

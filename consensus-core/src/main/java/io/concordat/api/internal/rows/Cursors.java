@@ -2,7 +2,7 @@ package io.concordat.api.internal.rows;
 
 import io.concordat.api.Cursor;
 import io.concordat.api.KeyRange;
-import io.concordat.api.internal.Keys;
+import io.concordat.api.internal.RangeEnd;
 import io.concordat.bytes.ByteWriter;
 import io.concordat.bytes.Bytes;
 import io.concordat.bytes.Hash;
@@ -41,7 +41,7 @@ public record Cursors(String source, KeyRange filter) {
             }
         }
         Bytes last = lastKeyOfTenthRevisionIn(position);
-        return last != null && last.compareTo(filter.start()) >= 0 && Keys.isBelowEnd(filter, last) ? last : null;
+        return last != null && last.compareTo(filter.start()) >= 0 && RangeEnd.isAbove(filter, last) ? last : null;
     }
 
     public @Nullable Bytes lastKeyOfTenthRevisionIn(Bytes position) {

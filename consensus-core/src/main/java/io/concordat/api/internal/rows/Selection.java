@@ -2,7 +2,7 @@ package io.concordat.api.internal.rows;
 
 import io.concordat.api.KeyRange;
 import io.concordat.api.Rows;
-import io.concordat.api.internal.Keys;
+import io.concordat.api.internal.RangeEnd;
 import io.concordat.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ public record Selection(KeyRange range, KeyRange filter, @Nullable Bytes first, 
 
     /** Whether {@code key} comes after all selected keys, in the order of reading. */
     public boolean endsBefore(Bytes key) {
-        return range.isReversed() ? key.compareTo(range.start()) < 0 : !Keys.isBelowEnd(range, key);
+        return range.isReversed() ? key.compareTo(range.start()) < 0 : !RangeEnd.isAbove(range, key);
     }
 
     /** What follows {@code key} in the order of reading. */
