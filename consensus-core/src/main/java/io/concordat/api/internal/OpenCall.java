@@ -109,6 +109,11 @@ public final class OpenCall {
         ifOpening(call -> call.schema.beginsAt(StatePlace.of(heap).prefix()));
     }
 
+    /** It has no effect outside {@code open}, because a member that restarts would not know of it. */
+    public static void declareOutbox(Consumer<OpenOutboxes> declaration) {
+        ifOpening(call -> declaration.accept(call.schema.outboxes()));
+    }
+
     private static void ifOpening(Consumer<OpenCall> action) {
         OpenCall call = CURRENT.get();
         if (call != null) {

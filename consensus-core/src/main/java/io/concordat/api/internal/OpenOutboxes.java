@@ -24,35 +24,18 @@ public final class OpenOutboxes {
 
     private record Parties(PartyQueues queues, Function<Command, @Nullable String> partyOf) {}
 
-    public static void register(KeyedState state, String name, OutboxView outbox) {
-        OpenCall opening = OpenCall.current();
-        if (opening != null) {
-            opening.schema()
-                    .outboxes()
-                    .byName
-                    .computeIfAbsent(name, same -> new LinkedHashMap<>())
-                    .putIfAbsent(StatePlace.of(state), outbox);
-        }
+    public void add(KeyedState state, String name, OutboxView outbox) {
+        byName.computeIfAbsent(name, same -> new LinkedHashMap<>()).putIfAbsent(StatePlace.of(state), outbox);
     }
 
-    public static void register(
-            KeyedState state, String name, PartyQueues queues, Function<Command, @Nullable String> partyOf) {
-        OpenCall opening = OpenCall.current();
-        if (opening != null) {
-            opening.schema()
-                    .outboxes()
-                    .ofParties
-                    .computeIfAbsent(name, same -> new LinkedHashMap<>())
-                    .put(StatePlace.of(state), new Parties(queues, partyOf));
-        }
+    public void add(KeyedState state, String name, PartyQueues queues, Function<Command, @Nullable String> partyOf) {
+        ofParties
+                .computeIfAbsent(name, same -> new LinkedHashMap<>())
+                .put(StatePlace.of(state), new Parties(queues, partyOf));
     }
 
-    /** It has no effect outside {@code open}, because a member that restarts would not know of it. */
-    public static void trustMembersWith(String name) {
-        OpenCall opening = OpenCall.current();
-        if (opening != null) {
-            opening.schema().outboxes().trustingMembers.add(name);
-        }
+    public void trustMembersWith(String name) {
+        trustingMembers.add(name);
     }
 
     public boolean isEmpty() {
