@@ -118,6 +118,19 @@ class OverloadTest {
     }
 
     @Test
+    void withRotationADistantGroupRefusesLessThanATenthOfThatLoad() {
+        OverloadedGroup group = new OverloadedGroup("pbft", 20_000, 1);
+        group.world.network.distance(150_000_000, 0);
+        group.offer(45);
+        group.pass(10);
+        group.outcomes.clear();
+        group.pass(60);
+
+        assertThat(group.outcomes.keySet()).isSubsetOf("Reply", "BUSY");
+        assertThat(group.count("Reply")).as("%s", group.outcomes).isGreaterThan(9 * group.count("BUSY"));
+    }
+
+    @Test
     void aLastingOverloadIsRefusedLongBeforeTheDeadline() {
         OverloadedGroup group = new OverloadedGroup("raft", 50_000, 1);
         group.offer(60);
@@ -164,19 +177,19 @@ class OverloadTest {
 
     /** One command of each client is 15 s of work, and their callers wait for 10 s. 80 replies are possible. */
     @ParameterizedTest
-    @ValueSource(strings = {"raft", "pbft"})
-    void clientsTakeTurnsIfEvenOneCommandOfEachIsTooMuch(String protocol) {
+    @CsvSource({"raft, false, 64", "pbft, true, 40", "pbft, false, 28"})
+    void clientsTakeTurnsIfEvenOneCommandOfEachIsTooMuch(String protocol, boolean fixedPrimary, int replies) {
         // The order of the clients is one primary's. With rotation, fewer replies come in time.
-        OverloadedGroup group = protocol.equals("raft")
-                ? new OverloadedGroup(protocol, 500_000, 30)
-                : OverloadedGroup.withFixedPrimary(500_000, 30);
+        OverloadedGroup group = fixedPrimary
+                ? OverloadedGroup.withFixedPrimary(500_000, 30)
+                : new OverloadedGroup(protocol, 500_000, 30);
         long changes = group.unplannedChanges();
         group.offer(20);
         group.pass(60);
         group.outcomes.clear();
         group.pass(40);
 
-        assertThat(group.count("Reply")).as("%s", group.outcomes).isGreaterThan(protocol.equals("raft") ? 64 : 40);
+        assertThat(group.count("Reply")).as("%s", group.outcomes).isGreaterThan(replies);
         assertThat(group.unplannedChanges()).isEqualTo(changes);
     }
 
