@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls and changes through a gateway, with one member behind it. */
@@ -203,7 +204,9 @@ class GatewayCallsTest {
         assertThat(stream.event()).startsWith("event: problem").contains("WRONG_IDENTITY");
     }
 
+    /** The stream's own heartbeats keep a read from timing out. */
     @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aRevokedTokenLosesItsStreamAndItsConnection() throws Exception {
         String token = cluster.tokens.add("brief", cluster.directory.resolve("client.toml"));
         HttpWire calls = connect(token);
