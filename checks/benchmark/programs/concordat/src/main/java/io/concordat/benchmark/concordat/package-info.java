@@ -1,4 +1,4 @@
-/** The client process of Concordat. It uses only what release 0.3 has, so that it runs with that release too. */
+/** The client process of Concordat. */
 @NullMarked
 package io.concordat.benchmark.concordat;
 

@@ -55,7 +55,7 @@ public final class JraftMember {
         return node;
     }
 
-    static NodeOptions options(JraftGroup group, StateMachine machine, Path directory) {
+    private static NodeOptions options(JraftGroup group, StateMachine machine, Path directory) {
         NodeOptions options = new NodeOptions();
         options.setInitialConf(group.all());
         options.setFsm(machine);
@@ -65,7 +65,7 @@ public final class JraftMember {
         return options;
     }
 
-    static RpcServer server(PeerId self) {
+    private static RpcServer server(PeerId self) {
         // The library's own factory makes the same server, but binds it to all addresses.
         RpcServer server = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(self.getIp(), self.getPort(), true));
         RaftRpcServerFactory.addRaftRequestProcessors(server);

@@ -21,21 +21,18 @@ public final class ConcordatLedger implements EmbeddedLedger {
     static final String GROUP = "ledger";
 
     private final Node node;
-    private final String group;
     private final TypedGroup<Ledger.Request, Long> ledger;
 
-    ConcordatLedger(Node node, String group) {
+    private ConcordatLedger(Node node) {
         this.node = node;
-        this.group = group;
-        this.ledger = new TypedGroup<>(node.group(group), Ledger.CODEC);
+        this.ledger = new TypedGroup<>(node.group(GROUP), Ledger.CODEC);
     }
 
     public static void main(String[] arguments) {
-        LedgerLoad.serve(() -> new ConcordatLedger(start(arguments, List.of(GROUP), Ledger::new), GROUP));
+        LedgerLoad.serve(() -> new ConcordatLedger(start(arguments, Ledger::new)));
     }
 
-    /** Starts a member with a machine in each of these groups. */
-    static Node start(String[] arguments, List<String> groups, Supplier<StateMachine> machine) throws Exception {
+    static Node start(String[] arguments, Supplier<StateMachine> machine) throws Exception {
         NodeBuilder member = Concordat.node(Path.of(arguments[0]));
         if (arguments.length > 1) {
             member = member.self(arguments[1]).peers(arguments[2]).secret(Path.of(arguments[3]));
@@ -44,12 +41,9 @@ public final class ConcordatLedger implements EmbeddedLedger {
             String[] setting = arguments[i].split("=", 2);
             member = member.set(setting[0], setting[1]);
         }
-        for (String group : groups) {
-            member = member.host(group, machine);
-        }
-        Node node = member.start();
+        Node node = member.host(GROUP, machine).start();
         // While other systems start too, forming the cluster may take longer than this call waits.
-        var unused = LoadProcess.patiently(() -> node.group(groups.get(0)), System.nanoTime());
+        var unused = LoadProcess.patiently(() -> node.group(GROUP), System.nanoTime());
         return node;
     }
 
@@ -63,7 +57,6 @@ public final class ConcordatLedger implements EmbeddedLedger {
         return ledger.query(new Ledger.Balance(account));
     }
 
-    /** Release 0.4 lacks these methods. It still runs this class, because the JVM links a call when it is made. */
     @Override
     public CompletableFuture<Long> localBalance(String account) {
         return ledger.queryStale(new Ledger.Balance(account), ledger.position());
@@ -71,10 +64,10 @@ public final class ConcordatLedger implements EmbeddedLedger {
 
     @Override
     public boolean leads() {
-        return leads(node, group);
+        return leads(node);
     }
 
-    static boolean leads(Node node, String group) {
-        return List.of("leader", "primary").contains(node.status(group).role());
+    static boolean leads(Node node) {
+        return List.of("leader", "primary").contains(node.status(GROUP).role());
     }
 }

@@ -10,7 +10,6 @@ import io.concordat.benchmark.load.Transfer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A program that embeds {@link Payments} on disk, and its relay. It takes the arguments of {@link ConcordatLedger}. */
@@ -30,10 +29,8 @@ public final class ConcordatPayments implements Bank {
 
     public static void main(String[] arguments) {
         PaymentsLoad.serve(() -> {
-            Node node = ConcordatLedger.start(arguments, List.of(GROUP), Concordat.onDisk(Payments::new));
+            Node node = ConcordatLedger.start(arguments, Concordat.onDisk(Payments::new));
             Inbox inbox = new Inbox(Path.of(arguments[0]).resolveSibling("inbox"));
-            // Only PBFT's members get a directory and no peers. An older release runs Raft, and may lack this call.
-            boolean pbft = arguments.length == 1;
             var unused = Payments.RELAY.start(node, GROUP, MESSAGES_PER_DELIVERY, (origin, all) -> inbox.receive(all));
             return new ConcordatPayments(node, inbox);
         });
@@ -92,6 +89,6 @@ public final class ConcordatPayments implements Bank {
 
     @Override
     public boolean leads() {
-        return ConcordatLedger.leads(node, GROUP);
+        return ConcordatLedger.leads(node);
     }
 }

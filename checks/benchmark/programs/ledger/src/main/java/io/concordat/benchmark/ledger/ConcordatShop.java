@@ -17,7 +17,6 @@ import io.concordat.benchmark.load.ShopLoad;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordKeyCodec;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -44,10 +43,9 @@ public final class ConcordatShop extends TypedStateMachine<Shop.Request, Long> i
 
     public static void main(String[] arguments) {
         ShopLoad.serve(() -> {
-            String group = ConcordatLedger.GROUP;
-            Node node = ConcordatLedger.start(arguments, List.of(group), ConcordatShop::new);
-            TypedGroup<Request, Long> shop = new TypedGroup<>(node.group(group), CODEC);
-            return new ShopLoad(shop::submit, () -> ConcordatLedger.leads(node, group));
+            Node node = ConcordatLedger.start(arguments, ConcordatShop::new);
+            TypedGroup<Request, Long> shop = new TypedGroup<>(node.group(ConcordatLedger.GROUP), CODEC);
+            return new ShopLoad(shop::submit, () -> ConcordatLedger.leads(node));
         });
     }
 

@@ -93,8 +93,8 @@ public final class LargeLoad implements Workload {
     }
 
     @Override
-    public long groupsLed() {
-        return 1;
+    public boolean leads() {
+        return true;
     }
 
     private record BesideQueries(RunningLoad writes, RunningLoad queries) implements RunningLoad {

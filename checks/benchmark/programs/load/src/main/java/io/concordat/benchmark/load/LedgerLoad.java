@@ -42,8 +42,8 @@ public final class LedgerLoad implements Workload {
     }
 
     @Override
-    public long groupsLed() {
-        return ledger.leads() ? 1 : 0;
+    public boolean leads() {
+        return ledger.leads();
     }
 
     private static String anyAccount() {

@@ -14,8 +14,6 @@ public enum Operation {
     ARRIVING_READ,
     /** A program reads an account at its own member, without a message. */
     LOCAL_READ,
-    /** A program adds to the ledger of a group that it leads, which is one of many. */
-    GROUP_WRITE,
     /** A program books a payment. */
     TRANSFER,
     /** As {@link #TRANSFER}, while a backlog of request ids expires. */

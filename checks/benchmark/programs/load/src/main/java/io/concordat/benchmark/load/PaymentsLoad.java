@@ -105,7 +105,7 @@ public final class PaymentsLoad implements Workload {
     }
 
     @Override
-    public long groupsLed() {
-        return bank.leads() ? 1 : 0;
+    public boolean leads() {
+        return bank.leads();
     }
 }

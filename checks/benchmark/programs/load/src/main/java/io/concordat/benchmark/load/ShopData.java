@@ -12,7 +12,6 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Generates what a shop stores. Writes replace records, or add as many as they take, so the state keeps its size. */
 enum ShopData {
     QUEUE(20_000, 1_000),
-    LONG_QUEUE(200_000, 1_000),
     ORDERS(200_000, 1_000),
     DOCUMENTS(500, 20);
 
@@ -36,7 +35,7 @@ enum ShopData {
 
     Shop.Request create(int number) {
         return switch (this) {
-            case QUEUE, LONG_QUEUE -> new Shop.Enqueue(order(id(ThreadLocalRandom.current().nextLong()), number));
+            case QUEUE -> new Shop.Enqueue(order(id(ThreadLocalRandom.current().nextLong()), number));
             case ORDERS -> new Shop.Place(order(id(number), number));
             case DOCUMENTS -> new Shop.Save(document(number));
         };
@@ -45,7 +44,7 @@ enum ShopData {
     Shop.Request change(int number) {
         boolean creates = ThreadLocalRandom.current().nextBoolean();
         return switch (this) {
-            case QUEUE, LONG_QUEUE -> creates ? create(number) : new Shop.Take();
+            case QUEUE -> creates ? create(number) : new Shop.Take();
             case ORDERS -> creates ? create(number) : new Shop.Advance(id(number));
             case DOCUMENTS -> create(number);
         };

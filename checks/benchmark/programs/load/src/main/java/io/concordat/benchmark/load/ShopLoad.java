@@ -63,7 +63,7 @@ public final class ShopLoad implements Workload {
     }
 
     @Override
-    public long groupsLed() {
-        return leads.getAsBoolean() ? 1 : 0;
+    public boolean leads() {
+        return leads.getAsBoolean();
     }
 }

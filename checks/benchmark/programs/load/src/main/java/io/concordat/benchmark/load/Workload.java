@@ -11,7 +11,7 @@ interface Workload {
     /** Carries out an order other than a turn, and returns the line that answers it. */
     default String answer(String[] order) throws Exception {
         return switch (order[0]) {
-            case "leads" -> "leads " + groupsLed();
+            case "leads" -> "leads " + leads();
             case "fill" -> {
                 fill();
                 yield "filled";
@@ -25,8 +25,8 @@ interface Workload {
         return 0;
     }
 
-    /** In how many groups this process embeds the member that leads. */
-    default long groupsLed() {
-        return 0;
+    /** Whether this process embeds the member that leads. */
+    default boolean leads() {
+        return false;
     }
 }

@@ -12,15 +12,12 @@ enum Contender {
     UNSIGNED_SEGMENTS("Concordat, unsigned, segments", Family.CONCORDAT),
     PBFT("Concordat, PBFT", Family.CONCORDAT),
     PBFT_FIXED("Concordat, PBFT without rotation", Family.CONCORDAT),
-    LONG_QUEUE("Concordat, 200,000 queued", Family.CONCORDAT),
     NO_READERS("Concordat without readers", Family.YARDSTICK),
     HEAP("Concordat in the heap", Family.CONCORDAT),
     OLD("old release", Family.YARDSTICK),
     OLD_PBFT("old release, PBFT", Family.YARDSTICK),
-    FLOOR("floor", Family.YARDSTICK),
     JGROUPS("jgroups-raft", Family.PEER),
     JGROUPS_TLS("jgroups-raft, TLS", Family.PEER),
-    RATIS("Apache Ratis", Family.PEER),
     JRAFT("SOFAJRaft", Family.PEER),
     ETCD("etcd", Family.PEER),
     POSTGRES("PostgreSQL", Family.PEER),
@@ -43,9 +40,9 @@ enum Contender {
     /** How many consecutive ports it needs. Concordat gives each node ten. */
     int ports() {
         return switch (this) {
-            case DEFAULT, SEGMENTS, INSECURE, UNSIGNED, UNSIGNED_SEGMENTS, LONG_QUEUE, OLD -> 30;
+            case DEFAULT, SEGMENTS, INSECURE, UNSIGNED, UNSIGNED_SEGMENTS, OLD -> 30;
             case PBFT, PBFT_FIXED, OLD_PBFT -> 40;
-            case NO_READERS, HEAP, FLOOR, JGROUPS, JGROUPS_TLS, RATIS, JRAFT, ETCD, POSTGRES, ZOOKEEPER -> 10;
+            case NO_READERS, HEAP, JGROUPS, JGROUPS_TLS, JRAFT, ETCD, POSTGRES, ZOOKEEPER -> 10;
         };
     }
 

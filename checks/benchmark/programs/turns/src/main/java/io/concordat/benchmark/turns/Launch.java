@@ -1,6 +1,5 @@
 package io.concordat.benchmark.turns;
 
-import io.concordat.benchmark.load.GroupsLoad;
 import io.concordat.benchmark.load.LoadProcess;
 import io.concordat.benchmark.load.Loopback;
 import io.concordat.benchmark.load.SharedKey;
@@ -15,10 +14,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -77,9 +74,7 @@ final class Launch {
                 ledgers();
             }
             RunningSystem running = RunningSystem.whenReady(system, children, nodes, clients);
-            if (suite == Suite.GROUPS) {
-                openSessions(running);
-            } else if (suite.embeds()) {
+            if (suite.embeds()) {
                 running.fill();
             }
             return running;
@@ -89,22 +84,10 @@ final class Launch {
         }
     }
 
-    /** A group's first command opens connections and a session. In cold JVMs, that may outlast its timeout. */
-    private void openSessions(RunningSystem running) throws IOException, InterruptedException {
-        for (Point point : plan.points()) {
-            long began = System.nanoTime();
-            while (Turn.of(running.turn(point, plan, () -> 0)).failed() > 0) {
-                if (System.nanoTime() - began > LONGEST_START.toNanos()) {
-                    throw new IOException("the first commands have failed; see the logs in " + directory);
-                }
-            }
-        }
-    }
-
     private Process nodesAndClient() throws IOException, InterruptedException {
         String segments = "--set=log.store=segments";
         return switch (system) {
-            case DEFAULT, LONG_QUEUE, NO_READERS, HEAP -> concordat("program");
+            case DEFAULT, NO_READERS, HEAP -> concordat("program");
             case SEGMENTS -> concordat("program", segments);
             case INSECURE -> concordat("program", segments, "--insecure");
             case UNSIGNED -> concordat("program", "--set=signatures=false");
@@ -113,10 +96,8 @@ final class Launch {
             case PBFT_FIXED -> concordat("program", "--protocol=pbft", "--nodes=4", NO_ROTATION);
             case OLD -> concordat("old");
             case OLD_PBFT -> concordat("old", "--protocol=pbft", "--nodes=4");
-            case FLOOR -> floor();
             case JGROUPS -> jgroups(List.of());
             case JGROUPS_TLS -> jgroups(List.of(newKey()));
-            case RATIS -> peer("ratis", "Ratis");
             case JRAFT -> peer("jraft", "Jraft");
             case ETCD -> etcd();
             case POSTGRES -> postgres();
@@ -128,7 +109,6 @@ final class Launch {
         switch (system) {
             case DEFAULT -> raftLedgers("library");
             case UNSIGNED_SEGMENTS -> raftLedgers("library", "signatures=false", "log.store=segments");
-            case LONG_QUEUE -> raftLedgers("library", "limits.state-bytes=320MiB");
             case OLD -> raftLedgers("old-library");
             case PBFT -> pbftLedgers("program", "library");
             case PBFT_FIXED -> pbftLedgers("program", "library", NO_ROTATION);
@@ -187,8 +167,7 @@ final class Launch {
     /** Members that distrust each other cannot share a secret, so {@code concordat init} writes their directories. */
     private void pbftLedgers(String build, String library, String... settings)
             throws IOException, InterruptedException {
-        String groups = suite == Suite.GROUPS ? String.join(",", GroupsLoad.GROUPS) : "ledger";
-        List<String> options = new ArrayList<>(List.of("--protocol=pbft", "--nodes=4", "--group=" + groups));
+        List<String> options = new ArrayList<>(List.of("--protocol=pbft", "--nodes=4", "--group=ledger"));
         options.addAll(List.of(settings));
         Path cluster = init(build, options.toArray(String[]::new));
         for (int member = 1; member <= 4; member++) {
@@ -205,14 +184,12 @@ final class Launch {
     private Process ledger(String classPath, String prefix, int member, List<String> arguments) throws IOException {
         String main = prefix
                 + switch (suite) {
-                    case GROUPS -> "Groups";
                     case QUEUE, ORDERS, DOCUMENTS -> "Shop";
                     case PAYMENTS -> "Payments";
                     default -> "Ledger";
                 };
-        String data = system == Contender.LONG_QUEUE ? system.name() : suite.name();
         // No tuning, only a limit: by default, each of the many JVMs may take a quarter of the machine's memory.
-        List<String> options = List.of("-Xmx1g", "-D" + ShopLoad.DATA + "=" + data);
+        List<String> options = List.of("-Xmx1g", "-D" + ShopLoad.DATA + "=" + suite.name());
         ProcessBuilder builder = command(java(options, classPath, main), arguments);
         Process program = children.start(builder.redirectError(log("node-" + member)));
         nodes.add(program);
@@ -250,8 +227,6 @@ final class Launch {
         Path cluster = directory.resolve("cluster");
         List<String> init = new ArrayList<>(List.of("init", cluster.toString(), "--base-port=" + port));
         init.add("--host=" + Loopback.HOST);
-        // At least what init writes, which older releases did not.
-        init.add("--set=limits.connections-per-client=" + Math.max(768, connections));
         init.addAll(List.of(options));
         finish(program(build, init), "init");
         return cluster;
@@ -263,14 +238,6 @@ final class Launch {
             builder.environment().remove("CONCORDAT_CLASSPATH");
         }
         return builder;
-    }
-
-    private Process floor() throws IOException, InterruptedException {
-        List<String> key = List.of(newKey());
-        for (int member = 2; member >= 0; member--) {
-            awaitReady(member(withConcordat("program"), "floor.FloorNode", member, key), member);
-        }
-        return client(withConcordat("program"), "floor.FloorLoad", withPort(key));
     }
 
     private Process jgroups(List<String> key) throws IOException, InterruptedException {
@@ -337,20 +304,13 @@ final class Launch {
     private Process member(String classPath, String main, int member, List<String> more) throws IOException {
         List<String> arguments = new ArrayList<>(place(member));
         arguments.addAll(more);
-        return node(command(java(nodeOptions(), classPath, main), arguments), member);
+        return node(command(java(List.of("-Xmx512m"), classPath, main), arguments), member);
     }
 
     /** The first arguments of a peer's member: its number, the base port, and its new directory. */
     private List<String> place(int member) throws IOException {
         Path home = Files.createDirectories(directory.resolve("node-" + member));
         return List.of(Integer.toString(member), Integer.toString(port), home.toString());
-    }
-
-    private List<String> nodeOptions() {
-        String jgroups = system.option().startsWith("jgroups") ? System.getenv("JGROUPS_JAVA_OPTIONS") : null;
-        // Ratis keeps up to 200 MB of its log and a minute of replies on the heap.
-        String usual = system == Contender.RATIS ? "-Xmx1g" : "-Xmx512m";
-        return Arrays.asList(Objects.requireNonNullElse(jgroups, usual).strip().split("\\s+", -1));
     }
 
     private Process node(ProcessBuilder builder, int number) throws IOException {

@@ -35,8 +35,8 @@ final class Loader {
                 "a process that loads " + system.label + " has ended; see the logs in " + system.option());
     }
 
-    int groupsLed() throws IOException {
+    boolean leads() throws IOException {
         order("leads");
-        return Integer.parseInt(await("leads").get(0));
+        return Boolean.parseBoolean(await("leads").get(0));
     }
 }

@@ -27,6 +27,7 @@ record Plan(
         Duration measured,
         Duration limit) {
     private static final Duration UNLIMITED = Duration.ofDays(365);
+    private static final int CLIENTS = 64;
 
     /** More than a member can remove while its reads are delayed. */
     private static final int OLD_IDS_PER_SECOND = 50_000;
@@ -39,7 +40,7 @@ record Plan(
                 pointsOf(suite),
                 number("warm-ups"),
                 number("passes"),
-                text("read-delay").equals("yes") ? List.of(Delays.SLOW_READS) : pathDelays(),
+                suite == Suite.LARGE ? List.of(Delays.SLOW_READS) : pathDelays(),
                 Duration.ofMillis(Math.round(1_000 * Double.parseDouble(text("seconds")))),
                 text("limit").isEmpty() ? UNLIMITED : Duration.ofSeconds(number("limit")));
     }
@@ -69,11 +70,6 @@ record Plan(
                         new Point(Operation.TRANSFER, Point.ALL_MEMBERS, Bank.CALLERS),
                         new Point(Operation.TRANSFER, Point.THE_LEADER, 1_024));
             case LARGE -> list("points").stream().map(Plan::largePoint).toList();
-            case GROUPS ->
-                List.of(
-                        new Point(Operation.GROUP_WRITE, 1, 100),
-                        new Point(Operation.GROUP_WRITE, 10, 100),
-                        new Point(Operation.GROUP_WRITE, 100, 100));
             case LOCKS ->
                 List.of(
                         new Point(Operation.LOCK, 1, 1),
@@ -112,9 +108,7 @@ record Plan(
         for (String outstanding : list("points")) {
             points.add(new Point(Operation.COMMAND, 1, Integer.parseInt(outstanding)));
         }
-        if (number("clients") > 0) {
-            points.add(new Point(Operation.COMMAND, number("clients"), number("clients")));
-        }
+        points.add(new Point(Operation.COMMAND, CLIENTS, CLIENTS));
         return points;
     }
 
@@ -175,7 +169,6 @@ record Plan(
         int millis =
                 switch (suite) {
                     case REMOTE, EMBEDDED, LOCKS -> 200;
-                    case GROUPS -> 500;
                     // The system of the previous turn may still be writing a snapshot.
                     case QUEUE, ORDERS, DOCUMENTS, LARGE -> 1_000;
                     // The relay must be at work, and its first message waits for about a second.

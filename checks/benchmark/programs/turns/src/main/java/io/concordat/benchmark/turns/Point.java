@@ -5,8 +5,7 @@ import java.util.Locale;
 
 /**
  * One load: {@code outstanding} operations in all, spread over the connections. An embedded ledger has no connections:
- * its load comes from {@link #THE_LEADER} or from {@link #ALL_MEMBERS}. In the suite with many groups, each busy
- * group counts as a connection.
+ * its load comes from {@link #THE_LEADER} or from {@link #ALL_MEMBERS}.
  *
  * @param outstanding for an operation that {@link Operation#arrives}, the number per second
  */
@@ -38,7 +37,6 @@ record Point(Operation operation, int connections, int outstanding, Delays delay
             case ARRIVING_WRITE -> count("write") + " a second";
             case ARRIVING_READ -> count("read") + " a second";
             case LOCAL_READ -> count(connections == ALL_MEMBERS ? "locally reading thread" : "local read");
-            case GROUP_WRITE -> connections + (connections == 1 ? " busy group" : " busy groups");
             case TRANSFER -> connections == ALL_MEMBERS ? count("caller") : number() + " outstanding";
             case EXPIRING_TRANSFER -> count("caller") + " while ids expire";
             case TRANSFER_BESIDE_QUERY -> count("transfer") + " a second beside a query of 1 s";

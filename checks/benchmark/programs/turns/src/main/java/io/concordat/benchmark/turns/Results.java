@@ -21,9 +21,6 @@ import java.util.stream.Stream;
 
 /** The results of one run, which need not have reached its end. */
 final class Results {
-    /** Release 0.3 marks no turn as a warm-up. So many of its last passes count. */
-    private static final int UNMARKED_PASSES = 3;
-
     private final Set<String> systems = new LinkedHashSet<>();
     private final List<Turn> warmUps = new ArrayList<>();
     private final List<Turn> turns = new ArrayList<>();
@@ -60,7 +57,7 @@ final class Results {
     private void add(JsonNode line) {
         if (line.has("machine")) {
             machine = line.get("machine").asText();
-            suite = Suite.ofOption(line.path("suite").asText(suite.name()));
+            suite = Suite.ofOption(line.required("suite").asText());
             line.path("systems").forEach(system -> systems.add(system.asText()));
         } else if (line.has("residentKiB")) {
             residentMib.put(
@@ -73,12 +70,7 @@ final class Results {
         } else if (!line.isMissingNode()) {
             Turn turn = Turn.of(line);
             systems.add(turn.system());
-            (line.path("warmUp").asBoolean() ? warmUps : turns).add(turn);
-            List<Turn> passes = of(turn.system(), turn.point());
-            if (!line.has("warmUp") && passes.size() > UNMARKED_PASSES) {
-                turns.remove(passes.get(0));
-                warmUps.add(passes.get(0));
-            }
+            (line.required("warmUp").asBoolean() ? warmUps : turns).add(turn);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.concordat.benchmark.turns;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.concordat.benchmark.load.GroupsLoad;
 import io.concordat.benchmark.load.Tally;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -46,7 +45,7 @@ final class RunningSystem {
     }
 
     void fill() throws IOException, InterruptedException {
-        Loader leader = leaders(1).get(0);
+        Loader leader = leader();
         leader.order("fill");
         leader.await("filled");
     }
@@ -79,10 +78,8 @@ final class RunningSystem {
     private ObjectNode load(Point point, Plan plan, LongSupplier othersCpu) throws IOException, InterruptedException {
         List<Loader> active = loaders;
         int outstanding = point.outstanding();
-        if (plan.suite() == Suite.GROUPS) {
-            active = leaders(GroupsLoad.GROUPS.size());
-        } else if (plan.suite().embeds() && point.connections() == Point.THE_LEADER) {
-            active = leaders(1);
+        if (plan.suite().embeds() && point.connections() == Point.THE_LEADER) {
+            active = List.of(leader());
         } else {
             outstanding /= loaders.size();
         }
@@ -153,7 +150,7 @@ final class RunningSystem {
     /** Checks that each answered transfer was booked and delivered once, and returns their number. */
     long audit() throws IOException, InterruptedException {
         Tally answered = catchUp();
-        Loader leader = leaders(1).get(0);
+        Loader leader = leader();
         leader.order("audit " + answered.words());
         List<String> differences = leader.await("audited");
         if (!differences.isEmpty()) {
@@ -162,25 +159,22 @@ final class RunningSystem {
         return answered.transfers();
     }
 
-    /** Waits until all groups have a leader, and returns the programs that lead any. */
-    private List<Loader> leaders(int groups) throws IOException, InterruptedException {
+    /** Waits until exactly one program leads, and returns it. */
+    private Loader leader() throws IOException, InterruptedException {
         long began = System.nanoTime();
         while (System.nanoTime() - began < LONGEST_ELECTION.toNanos()) {
             List<Loader> leaders = new ArrayList<>();
-            int led = 0;
             for (Loader member : loaders) {
-                int own = member.groupsLed();
-                if (own > 0) {
+                if (member.leads()) {
                     leaders.add(member);
-                    led += own;
                 }
             }
-            if (led == groups) {
-                return leaders;
+            if (leaders.size() == 1) {
+                return leaders.get(0);
             }
             TimeUnit.MILLISECONDS.sleep(100);
         }
-        throw new IOException("a group of " + system.label + " has no leader");
+        throw new IOException(system.label + " has no leader");
     }
 
     /** The CPU time of the nodes and the client together. */

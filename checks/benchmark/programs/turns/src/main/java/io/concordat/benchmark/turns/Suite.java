@@ -11,7 +11,6 @@ enum Suite {
     DOCUMENTS("500 documents of 100 kB, embedded in the programs that replace them"),
     PAYMENTS("Transfers between 100,000 accounts on disk, with request ids, a trail and an outbox"),
     LARGE("One server with many accounts on disk, request ids and an outbox"),
-    GROUPS("100 commands under way in programs that host 100 groups"),
     LOCKS("Acquiring and releasing a lock");
 
     final String title;

@@ -64,7 +64,7 @@ record Turn(
         return new Turn(
                 json.required("system").asText(),
                 new Point(
-                        Operation.valueOf(json.path("operation").asText(Operation.COMMAND.name())),
+                        Operation.valueOf(json.required("operation").asText()),
                         json.required("sessions").asInt(),
                         json.required("outstanding").asInt(),
                         new Delays(

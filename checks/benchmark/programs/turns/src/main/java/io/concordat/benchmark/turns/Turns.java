@@ -174,9 +174,8 @@ public final class Turns {
     }
 
     private void start() throws IOException, InterruptedException {
-        // A start also waits for an election, so there are more threads than cores. But many groups need all cores.
-        ExecutorService starting = Executors.newFixedThreadPool(
-                plan.suite() == Suite.GROUPS ? 1 : Runtime.getRuntime().availableProcessors() + 1);
+        // A start also waits for an election, so there are more threads than cores.
+        ExecutorService starting = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors() + 1);
         Map<Contender, Future<RunningSystem>> launches = new LinkedHashMap<>();
         int port = Plan.number("base-port");
         for (Contender system : plan.systems()) {

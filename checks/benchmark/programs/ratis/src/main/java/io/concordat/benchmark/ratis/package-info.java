@@ -1,5 +1,0 @@
-/** A counter on Apache Ratis. */
-@NullMarked
-package io.concordat.benchmark.ratis;
-
-import org.jspecify.annotations.NullMarked;
