@@ -6,6 +6,7 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.concordat.benchmark.load.PlainMachine;
 import io.concordat.benchmark.load.Shop;
+import io.concordat.benchmark.load.ShopLoad;
 import java.io.DataInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The shop as a peer's users would write it: objects in collections, and plain Jackson for requests and snapshots. */
 public final class PlainShop implements Shop, PlainMachine {
-    /** A peer takes a snapshot after this many bytes of requests. It is Concordat's default. */
-    public static final int SNAPSHOT_EVERY_BYTES = 64 << 20;
+    /** A peer takes a snapshot after this many bytes of requests. The default is that of Concordat. */
+    public static final int SNAPSHOT_EVERY_BYTES = Integer.getInteger(ShopLoad.SNAPSHOT_BYTES, 64 << 20);
 
     private static final ObjectMapper CBOR = new CBORMapper().registerModule(new JavaTimeModule());
     private static final List<Class<? extends Request>> KINDS =
@@ -39,7 +40,8 @@ public final class PlainShop implements Shop, PlainMachine {
     private final Deque<UUID> queue = new ArrayDeque<>();
     private final Map<String, UUID> byCustomer = new TreeMap<>();
     private final Map<UUID, Timer> timers = new HashMap<>();
-    private final Set<Timer> byDeadline = new TreeSet<>(Comparator.comparing(Timer::deadline).thenComparing(Timer::id));
+    private final Set<Timer> byDeadline =
+            new TreeSet<>(Comparator.comparing(Timer::deadline).thenComparing(Timer::id));
 
     private record Timer(Instant deadline, UUID id) {}
 

@@ -1,6 +1,7 @@
 package io.concordat.benchmark.jgroups;
 
 import io.concordat.benchmark.load.Connection;
+import io.concordat.benchmark.load.LedgerLoad;
 import io.concordat.benchmark.load.Loopback;
 import io.concordat.benchmark.load.SharedKey;
 import java.io.DataInput;
@@ -11,12 +12,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import javax.net.ServerSocketFactory;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.FD_ALL3;
+import org.jgroups.protocols.FD_SOCK;
 import org.jgroups.protocols.FRAG4;
 import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.MFC;
@@ -24,6 +27,7 @@ import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.UFC;
 import org.jgroups.protocols.UNICAST3;
+import org.jgroups.protocols.VERIFY_SUSPECT;
 import org.jgroups.protocols.VERIFY_SUSPECT2;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.pbcast.NAKACK2;
@@ -35,6 +39,7 @@ import org.jgroups.protocols.raft.RAFT;
 import org.jgroups.protocols.raft.REDIRECT;
 import org.jgroups.raft.RaftHandle;
 import org.jgroups.raft.StateMachine;
+import org.jgroups.stack.Protocol;
 import org.jgroups.util.TLS;
 import org.jgroups.util.TLSClientAuth;
 import org.jspecify.annotations.Nullable;
@@ -107,27 +112,38 @@ public final class JgroupsMember {
                 .toList());
         RAFT raft = new RAFT().members(NAMES).raftId(NAMES.get(self));
         raft.logClass(FileBasedLog.class.getName()).logDir(directory).logUseFsync(true);
-        JChannel channel = new JChannel(
-                        tcp,
-                        discovery,
-                        new MERGE3(),
-                        new FD_ALL3(),
-                        new VERIFY_SUSPECT2(),
-                        new NAKACK2().useMcastXmit(false),
-                        new UNICAST3(),
-                        new STABLE(),
-                        new NO_DUPES(),
-                        new GMS().printLocalAddress(false).setJoinTimeout(self == 0 ? 100 : 20_000),
-                        new UFC(),
-                        new MFC(),
-                        new FRAG4(),
-                        new ELECTION(),
-                        raft,
-                        new REDIRECT())
-                .name(NAMES.get(self));
+        List<Protocol> stack = new ArrayList<>(List.of(tcp, discovery, new MERGE3()));
+        stack.addAll(failureDetection(clientPort(basePort, self)));
+        stack.addAll(List.of(
+                new NAKACK2().useMcastXmit(false),
+                new UNICAST3(),
+                new STABLE(),
+                new NO_DUPES(),
+                new GMS().printLocalAddress(false).setJoinTimeout(self == 0 ? 100 : 20_000),
+                new UFC(),
+                new MFC(),
+                new FRAG4(),
+                new ELECTION(),
+                raft,
+                new REDIRECT()));
+        JChannel channel = new JChannel(stack).name(NAMES.get(self));
         // It would listen on a multicast address, beyond this machine.
         tcp.getDiagnosticsHandler().setEnabled(false);
         return channel;
+    }
+
+    /** For a failover, these are the protocols and timeouts of the {@code raft.xml} that jgroups-raft ships. */
+    private static List<Protocol> failureDetection(int freePort) {
+        if (!Boolean.getBoolean(LedgerLoad.FAILOVER)) {
+            return List.of(new FD_ALL3(), new VERIFY_SUSPECT2());
+        }
+        return List.of(
+                new FD_SOCK()
+                        .setBindAddress(Loopback.ADDRESS)
+                        .setStartPort(freePort)
+                        .setPortRange(0),
+                new FD_ALL3(),
+                new VERIFY_SUSPECT().setTimeout(1_500));
     }
 
     /** The first byte tells the client whether this member leads a group of all three. */

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
+import io.concordat.benchmark.load.LedgerLoad;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
@@ -37,8 +38,10 @@ public final class JraftMember {
         NodeOptions options = options(group, machine, Path.of(arguments[2]));
         options.setSnapshotUri(Path.of(arguments[2], "snapshot").toString());
         options.setSnapshotIntervalSecs(snapshotSeconds);
-        // With the default of 1 s, a leader steps down while the other systems start.
-        options.setElectionTimeoutMs(3_000);
+        if (!Boolean.getBoolean(LedgerLoad.FAILOVER)) {
+            // With the default of 1 s, a leader steps down while the other systems start.
+            options.setElectionTimeoutMs(3_000);
+        }
         RpcServer server = server(self);
         Node node = new RaftGroupService(JraftGroup.NAME, self, options, server).start();
         server.registerProcessor(new RpcProcessor<Increment>() {

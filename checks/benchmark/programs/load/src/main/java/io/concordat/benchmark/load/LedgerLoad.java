@@ -8,6 +8,9 @@ import java.util.stream.IntStream;
 
 /** The load of a program on the ledger that it embeds. */
 public final class LedgerLoad implements Workload {
+    /** The system property that is true if the leader will fail. A peer then keeps its own failure detection. */
+    public static final String FAILOVER = "benchmark.failover";
+
     /** Up to this number, each outstanding call has a blocking thread. Above it, one thread makes all calls. */
     private static final int MOST_THREADS = 64;
 
@@ -29,7 +32,7 @@ public final class LedgerLoad implements Workload {
     public RunningLoad start(Operation operation, int connections, int outstanding) {
         Callable<CompletableFuture<?>> call =
                 switch (operation) {
-                    case WRITE, ARRIVING_WRITE -> () -> ledger.add(anyAccount(), 1);
+                    case WRITE, ARRIVING_WRITE -> this::write;
                     case READ, ARRIVING_READ -> () -> ledger.balance(anyAccount());
                     case LOCAL_READ -> () -> ledger.localBalance(anyAccount());
                     default -> throw new IllegalArgumentException("a ledger has no operation " + operation);
@@ -39,6 +42,11 @@ public final class LedgerLoad implements Workload {
         }
         int threads = outstanding <= MOST_THREADS ? outstanding : 1;
         return ClosedLoop.ofThreads(threads, outstanding / threads, thread -> call.call());
+    }
+
+    @Override
+    public CompletableFuture<Long> write() throws Exception {
+        return ledger.add(anyAccount(), 1);
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
@@ -19,7 +20,10 @@ import org.HdrHistogram.Histogram;
  * The main loop of a process that loads a system. It connects, prints {@code ready}, and then takes one turn for each
  * line {@code turn OPERATION CONNECTIONS OUTSTANDING SETTLING-MILLIS MEASURED-MILLIS} of its input. Of a turn it prints
  * three lines: {@code begun} and {@code measured NANOS DELIVERED} around the measured time, and {@code drained FAILED
- * LATENCIES}. The latencies are a histogram of microseconds in Base64. Other lines go to {@link Workload#answer}.
+ * LATENCIES}. The latencies are a histogram of microseconds in Base64.
+ *
+ * <p>The line {@code steady PER-SECOND} starts {@link SteadyWrites}, and {@code sample} asks for their state. Other
+ * lines go to {@link Workload#answer}.
  */
 public final class LoadProcess {
     /** The system property with the number of connections that the largest turn needs. */
@@ -53,12 +57,15 @@ public final class LoadProcess {
             var unused = patiently(() -> onceOnEach(workload, first), System.nanoTime());
             answers.println("ready");
             BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
+            SteadyWrites steady = null;
             for (String line = orders.readLine(); line != null; line = orders.readLine()) {
                 String[] words = line.split(" ", -1);
-                if (words[0].equals("turn")) {
-                    turn(workload, words, answers);
-                } else {
-                    answers.println(workload.answer(words));
+                switch (words[0]) {
+                    case "turn" -> turn(workload, words, answers);
+                    case "steady" -> steady = new SteadyWrites(workload, Integer.parseInt(words[1]));
+                    case "sample" ->
+                        answers.println(Objects.requireNonNull(steady).sample());
+                    default -> answers.println(workload.answer(words));
                 }
             }
             status = 0;

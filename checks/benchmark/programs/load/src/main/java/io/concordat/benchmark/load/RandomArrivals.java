@@ -69,6 +69,11 @@ public final class RandomArrivals implements RunningLoad {
         return micros.getIntervalHistogram();
     }
 
+    /** How many calls have failed since the start. */
+    int failed() {
+        return failed.get();
+    }
+
     @Override
     public int stop() throws IOException, InterruptedException {
         stopping = true;

@@ -13,6 +13,9 @@ public final class ShopLoad implements Workload {
     /** The system property that says what the shop stores: a constant of {@link ShopData}. */
     public static final String DATA = "benchmark.shop";
 
+    /** The system property with the bytes of requests after which a peer takes a snapshot. */
+    public static final String SNAPSHOT_BYTES = "benchmark.snapshot-bytes";
+
     private final ShopData data = ShopData.valueOf(System.getProperty(DATA));
     private final Member member;
     private final BooleanSupplier leads;
@@ -54,11 +57,12 @@ public final class ShopLoad implements Workload {
     @Override
     public RunningLoad start(Operation operation, int connections, int outstanding) {
         return operation.arrives()
-                ? RandomArrivals.start(outstanding, this::changeAny)
-                : ClosedLoop.ofThreads(1, outstanding, thread -> changeAny());
+                ? RandomArrivals.start(outstanding, this::write)
+                : ClosedLoop.ofThreads(1, outstanding, thread -> write());
     }
 
-    private CompletableFuture<Long> changeAny() throws Exception {
+    @Override
+    public CompletableFuture<Long> write() throws Exception {
         return member.submit(data.change(ThreadLocalRandom.current().nextInt(data.records)));
     }
 

@@ -1,9 +1,16 @@
 package io.concordat.benchmark.load;
 
+import java.util.concurrent.CompletableFuture;
+
 /** The load that one process can put on its system. */
 interface Workload {
     /** For an operation that {@link Operation#arrives}, {@code outstanding} is the number per second. */
     RunningLoad start(Operation operation, int connections, int outstanding);
+
+    /** Begins one write, for {@link SteadyWrites}. */
+    default CompletableFuture<Long> write() throws Exception {
+        throw new UnsupportedOperationException("this load has no single writes");
+    }
 
     /** Creates the state that the turns need. One process of a system does so, before the first turn. */
     default void fill() throws Exception {}

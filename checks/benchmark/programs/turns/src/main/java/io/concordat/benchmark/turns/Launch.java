@@ -1,5 +1,6 @@
 package io.concordat.benchmark.turns;
 
+import io.concordat.benchmark.load.LedgerLoad;
 import io.concordat.benchmark.load.LoadProcess;
 import io.concordat.benchmark.load.Loopback;
 import io.concordat.benchmark.load.SharedKey;
@@ -26,6 +27,11 @@ import java.util.stream.Stream;
 final class Launch {
     private static final String NO_ROTATION = "--set=pbft.rotation-interval=off";
 
+    /** The suite of snapshots would otherwise wait for minutes. Both values mean about 100,000 writes of orders. */
+    private static final List<String> FREQUENT_SNAPSHOTS = List.of("snapshot.every-commands=100000");
+
+    private static final int FREQUENT_SNAPSHOT_BYTES = 20 << 20;
+
     private static final Path JDK = Path.of(System.getProperty("java.home"), "bin");
     private static final Pattern READY = Pattern.compile("^ready", Pattern.MULTILINE);
     private static final Duration LONGEST_START = Duration.ofMinutes(2);
@@ -51,9 +57,9 @@ final class Launch {
     private final int connections;
     private final List<Process> nodes = new ArrayList<>();
 
-    Launch(Contender system, int port, Plan plan) {
+    Launch(Contender system, int port, Plan plan, Path directory) {
         this.system = system;
-        this.directory = Plan.path("data").resolve(system.option());
+        this.directory = directory;
         this.port = port;
         this.plan = plan;
         this.suite = plan.suite();
@@ -107,9 +113,9 @@ final class Launch {
 
     private void ledgers() throws IOException, InterruptedException {
         switch (system) {
-            case DEFAULT -> raftLedgers("library");
-            case UNSIGNED_SEGMENTS -> raftLedgers("library", "signatures=false", "log.store=segments");
-            case OLD -> raftLedgers("old-library");
+            case DEFAULT -> raftLedgers("library", suite == Suite.SNAPSHOT ? FREQUENT_SNAPSHOTS : List.of());
+            case UNSIGNED_SEGMENTS -> raftLedgers("library", List.of("signatures=false", "log.store=segments"));
+            case OLD -> raftLedgers("old-library", List.of());
             case PBFT -> pbftLedgers("program", "library");
             case PBFT_FIXED -> pbftLedgers("program", "library", NO_ROTATION);
             case OLD_PBFT -> pbftLedgers("old", "old-library");
@@ -146,7 +152,7 @@ final class Launch {
     }
 
     /** The members form their cluster from a list of peers and a secret, as in the project's README. */
-    private void raftLedgers(String library, String... settings) throws IOException {
+    private void raftLedgers(String library, List<String> settings) throws IOException {
         byte[] random = new byte[32];
         new SecureRandom().nextBytes(random);
         Path secret = directory.resolve("secret");
@@ -159,7 +165,7 @@ final class Launch {
             String name = "node-" + member;
             List<String> arguments =
                     new ArrayList<>(List.of(directory.resolve(name).toString(), name, peers, secret.toString()));
-            arguments.addAll(List.of(settings));
+            arguments.addAll(settings);
             concordatLedger(library, member, arguments);
         }
     }
@@ -184,12 +190,17 @@ final class Launch {
     private Process ledger(String classPath, String prefix, int member, List<String> arguments) throws IOException {
         String main = prefix
                 + switch (suite) {
-                    case QUEUE, ORDERS, DOCUMENTS -> "Shop";
+                    case QUEUE, ORDERS, DOCUMENTS, SNAPSHOT -> "Shop";
                     case PAYMENTS -> "Payments";
                     default -> "Ledger";
                 };
         // No tuning, only a limit: by default, each of the many JVMs may take a quarter of the machine's memory.
-        List<String> options = List.of("-Xmx1g", "-D" + ShopLoad.DATA + "=" + suite.name());
+        List<String> options = new ArrayList<>(List.of("-Xmx1g"));
+        options.add("-D" + ShopLoad.DATA + "=" + (suite == Suite.SNAPSHOT ? Suite.ORDERS : suite).name());
+        options.add("-D" + LedgerLoad.FAILOVER + "=" + (suite == Suite.FAILOVER));
+        if (suite == Suite.SNAPSHOT) {
+            options.add("-D" + ShopLoad.SNAPSHOT_BYTES + "=" + FREQUENT_SNAPSHOT_BYTES);
+        }
         ProcessBuilder builder = command(java(options, classPath, main), arguments);
         Process program = children.start(builder.redirectError(log("node-" + member)));
         nodes.add(program);

@@ -9,11 +9,13 @@ import java.util.List;
 /** The pipes to a process that runs a {@link io.concordat.benchmark.load.LoadProcess}. */
 final class Loader {
     private final Contender system;
+    private final Process process;
     private final BufferedReader answers;
     private final Writer orders;
 
     Loader(Contender system, Process process) {
         this.system = system;
+        this.process = process;
         this.answers = process.inputReader(StandardCharsets.US_ASCII);
         this.orders = process.outputWriter(StandardCharsets.US_ASCII);
     }
@@ -33,6 +35,16 @@ final class Loader {
         }
         throw new IOException(
                 "a process that loads " + system.label + " has ended; see the logs in " + system.option());
+    }
+
+    /** Sends the process a signal such as {@code STOP}. */
+    void signal(String name) throws IOException, InterruptedException {
+        if (new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                        .start()
+                        .waitFor()
+                != 0) {
+            throw new IOException("a process of " + system.label + " has not received SIG" + name);
+        }
     }
 
     boolean leads() throws IOException {

@@ -59,7 +59,7 @@ record Plan(
             case REMOTE -> remotePoints();
             case EMBEDDED ->
                 list("points").stream().flatMap(Plan::embeddedPoints).toList();
-            case QUEUE -> List.of(new Point(Operation.WRITE, Point.THE_LEADER, 1_024));
+            case QUEUE, FAILOVER, SNAPSHOT -> List.of(new Point(Operation.WRITE, Point.THE_LEADER, 1_024));
             case ORDERS ->
                 List.of(
                         new Point(Operation.WRITE, Point.THE_LEADER, 1_024),
@@ -168,9 +168,9 @@ record Plan(
     Duration settling(Point point) {
         int millis =
                 switch (suite) {
-                    case REMOTE, EMBEDDED, LOCKS -> 200;
+                    case REMOTE, EMBEDDED, LOCKS, FAILOVER -> 200;
                     // The system of the previous turn may still be writing a snapshot.
-                    case QUEUE, ORDERS, DOCUMENTS, LARGE -> 1_000;
+                    case QUEUE, ORDERS, DOCUMENTS, LARGE, SNAPSHOT -> 1_000;
                     // The relay must be at work, and its first message waits for about a second.
                     case PAYMENTS -> 2_000;
                 };
@@ -212,7 +212,7 @@ record Plan(
         return List.of(text(name).split(" ", -1));
     }
 
-    private static List<String> list(String name) {
+    static List<String> list(String name) {
         return Arrays.stream(text(name).split(",", -1)).distinct().toList();
     }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -160,7 +161,7 @@ final class RunningSystem {
     }
 
     /** Waits until exactly one program leads, and returns it. */
-    private Loader leader() throws IOException, InterruptedException {
+    Loader leader() throws IOException, InterruptedException {
         long began = System.nanoTime();
         while (System.nanoTime() - began < LONGEST_ELECTION.toNanos()) {
             List<Loader> leaders = new ArrayList<>();
@@ -175,6 +176,13 @@ final class RunningSystem {
             TimeUnit.MILLISECONDS.sleep(100);
         }
         throw new IOException(system.label + " has no leader");
+    }
+
+    /** Returns a random program that does not lead. */
+    Loader follower() throws IOException, InterruptedException {
+        List<Loader> followers = new ArrayList<>(loaders);
+        followers.remove(leader());
+        return followers.get(ThreadLocalRandom.current().nextInt(followers.size()));
     }
 
     /** The CPU time of the nodes and the client together. */

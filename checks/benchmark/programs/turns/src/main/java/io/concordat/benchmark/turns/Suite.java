@@ -11,7 +11,9 @@ enum Suite {
     DOCUMENTS("500 documents of 100 kB, embedded in the programs that replace them"),
     PAYMENTS("Transfers between 100,000 accounts on disk, with request ids, a trail and an outbox"),
     LARGE("One server with many accounts on disk, request ids and an outbox"),
-    LOCKS("Acquiring and releasing a lock");
+    LOCKS("Acquiring and releasing a lock"),
+    FAILOVER("The longest time without an answered write at a follower, after the leader has failed"),
+    SNAPSHOT("Steady writes to 200,000 orders, while every member writes a snapshot");
 
     final String title;
 

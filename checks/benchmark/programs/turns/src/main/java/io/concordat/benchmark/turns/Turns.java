@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -175,11 +176,13 @@ public final class Turns {
 
     private void start() throws IOException, InterruptedException {
         // A start also waits for an election, so there are more threads than cores.
-        ExecutorService starting = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors() + 1);
+        ExecutorService starting =
+                Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors() + 1);
         Map<Contender, Future<RunningSystem>> launches = new LinkedHashMap<>();
         int port = Plan.number("base-port");
         for (Contender system : plan.systems()) {
-            launches.put(system, starting.submit(new Launch(system, port, plan)::start));
+            Path directory = Plan.path("data").resolve(system.option());
+            launches.put(system, starting.submit(new Launch(system, port, plan, directory)::start));
             port += system.ports();
         }
         for (Map.Entry<Contender, Future<RunningSystem>> launch : launches.entrySet()) {
