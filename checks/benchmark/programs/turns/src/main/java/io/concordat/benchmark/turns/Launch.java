@@ -80,6 +80,10 @@ final class Launch {
                 ledgers();
             }
             RunningSystem running = RunningSystem.whenReady(system, children, nodes, clients);
+            if (system == Contender.JGROUPS && suite.embeds()) {
+                // The third member has missed the first writes, and the leader resends only in idle seconds.
+                TimeUnit.SECONDS.sleep(5);
+            }
             if (suite.embeds()) {
                 running.fill();
             }

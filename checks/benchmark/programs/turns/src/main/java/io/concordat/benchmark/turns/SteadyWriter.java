@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /** A program that writes at a steady rate, and reports on its writes once a second. */
 final class SteadyWriter {
-    private static final int LONGEST_WAIT_SECONDS = 300;
+    private static final int LONGEST_WAIT_SECONDS = 120;
 
     private final Loader program;
 
