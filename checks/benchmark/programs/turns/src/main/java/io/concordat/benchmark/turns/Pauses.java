@@ -119,8 +119,9 @@ public final class Pauses {
             seconds.addAll(writer.watch(AFTERMATH_SECONDS));
             System.err.println("  the longest pause in each second, in ms: "
                     + numbers(seconds.stream().map(Second::pauseMillis).toList()));
-            if (most(seconds, Second::failed) > 0) {
-                throw new IOException("some writes have failed");
+            long failed = seconds.stream().mapToLong(Second::failed).sum();
+            if (failed > 0) {
+                failures.add("In pass " + pass + ", " + failed + " writes of " + running.system.label + " failed.");
             }
             add("longest pause", running.system, most(seconds, Second::pauseMillis));
             add("slowest write", running.system, most(seconds, Second::slowestMillis));
