@@ -1,9 +1,16 @@
 package io.concordat.benchmark.load;
 
+import java.util.concurrent.CompletableFuture;
+
 /** The load that one process can put on its system. */
 interface Workload {
     /** For an operation that {@link Operation#arrives}, {@code outstanding} is the number per second. */
     RunningLoad start(Operation operation, int connections, int outstanding);
+
+    /** Begins one write, for {@link SteadyWrites}. */
+    default CompletableFuture<Long> write() throws Exception {
+        throw new UnsupportedOperationException("this load has no single writes");
+    }
 
     /** Creates the state that the turns need. One process of a system does so, before the first turn. */
     default void fill() throws Exception {}
@@ -11,7 +18,7 @@ interface Workload {
     /** Carries out an order other than a turn, and returns the line that answers it. */
     default String answer(String[] order) throws Exception {
         return switch (order[0]) {
-            case "leads" -> "leads " + groupsLed();
+            case "leads" -> "leads " + leads();
             case "fill" -> {
                 fill();
                 yield "filled";
@@ -25,8 +32,8 @@ interface Workload {
         return 0;
     }
 
-    /** In how many groups this process embeds the member that leads. */
-    default long groupsLed() {
-        return 0;
+    /** Whether this process embeds the member that leads. */
+    default boolean leads() {
+        return false;
     }
 }
