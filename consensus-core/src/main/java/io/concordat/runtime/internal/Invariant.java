@@ -1,6 +1,11 @@
 package io.concordat.runtime.internal;
 
-/** Assertions that are active in production. A violation is a bug of Concordat, and the replica must stop. */
+/**
+ * Assertions that are active in production. A violation is a bug of Concordat, and the replica must stop.
+ *
+ * <p>Two kinds of work can be undone, so a violation there ends only that work. Timers and indexes run within a call of
+ * the machine, on a state that the program may have wrapped. And an upgrade that is being prepared is refused.
+ */
 public final class Invariant {
     private Invariant() {}
 
