@@ -64,6 +64,29 @@ class OlderLogTest {
         assertThat(write()).isEqualTo(acknowledged + 1);
     }
 
+    /** Under PBFT, a member that waits for its confirmation still executes what the others prove to be decided. */
+    @Test
+    void aCopyThatCatchesUpWithOtherCopiesLeavesNoTraceInItsStore() throws Exception {
+        found("pbft", List.of(1, 2, 3, 4));
+        write();
+        cluster.stop(4);
+        write();
+        long copied = cluster.running.get(1).group(GROUP).position();
+        stopAndCopy();
+        start();
+        long acknowledged = write();
+        swap("real", "copy");
+
+        cluster.startAll();
+        eventually(
+                "it has caught up", () -> cluster.running.get(4).status(GROUP).appliedIndex() >= copied);
+
+        swap("copy", "real");
+        start();
+        assertThat(conditions()).isEmpty();
+        assertThat(write()).isEqualTo(acknowledged + 1);
+    }
+
     @Test
     void theOthersConfirmTheLogOfOneMember() throws Exception {
         found("raft", List.of(1, 2, 3));
