@@ -94,8 +94,8 @@ final class Preparations {
 
         Preparation askedBy(Asked asked) {
             askedAt = clock.monotonicNanos();
-            if (attempts.size() < MOST_ATTEMPTS) {
-                attempts.add(asked.request().attempt());
+            if (attempts.size() < MOST_ATTEMPTS && attempts.add(asked.request().attempt()) && attempts.size() > 1) {
+                work.refresh();
             }
             return work;
         }

@@ -62,6 +62,7 @@ public final class Preparation {
     private volatile Set<Integer> toHold = Set.of();
     private volatile @Nullable StartRefused refusal;
 
+    private volatile boolean wantsNewRounds;
     private @Nullable LastStep last;
     private Loop.@Nullable Timer pause;
     private boolean inRounds;
@@ -98,6 +99,11 @@ public final class Preparation {
         this.nextRoundsAt = clock.monotonicNanos();
         this.busyUntil = nextRoundsAt;
         loop.execute(this::step);
+    }
+
+    /** The scans go on with the present data, in which an administrator may have corrected what they would refuse. */
+    public void refresh() {
+        wantsNewRounds = true;
     }
 
     /** What this member is doing, as the rest of a sentence. */
@@ -158,6 +164,11 @@ public final class Preparation {
         }
         LastStep held = last == null || last.checked.isDone() ? null : last;
         long now = clock.monotonicNanos();
+        if (due.isEmpty() && wantsNewRounds) {
+            wantsNewRounds = false;
+            inRounds = false;
+            nextRoundsAt = now;
+        }
         if (due.isEmpty() && inRounds) {
             inRounds = false;
             nextRoundsAt = now + Math.max(ROUND_NANOS, REST_AFTER_ROUNDS * (now - roundsBegan));

@@ -46,6 +46,9 @@ final class UpgradeSteps {
     private final boolean skipsUnchanged;
     private final long attempt;
     private final Map<Integer, Long> executedByLaggards = new TreeMap<>();
+    /** For each group, the index that was executed when this upgrade began. */
+    private final Map<Integer, Long> executedAtStart = new TreeMap<>();
+
     private int holds;
     private boolean begun;
 
@@ -92,6 +95,10 @@ final class UpgradeSteps {
     /** Completes with the hold to submit; empty if no group needs one. Fails with {@link Waiting} or a refusal. */
     CompletableFuture<Optional<Hold.Certificate>> prepare(Survey survey, Proposal proposal) {
         begun = true;
+        SortedMap<Integer, ClientException> behind = behind(survey, proposal);
+        if (!behind.isEmpty()) {
+            return CompletableFuture.failedFuture(new Waiting(behind));
+        }
         Decoder<Prepared> prepared = (voter, answer) -> ByteReader.all(answer, Prepared::decode);
         return ask(survey, NodeOperations.PREPARE, request(proposal), prepared).thenCompose(answers -> {
             if (answers.values().stream().noneMatch(Prepared::needsHold)) {
@@ -110,6 +117,23 @@ final class UpgradeSteps {
                     })
                     .thenApply(signatures -> Optional.of(new Hold.Certificate(hold, signatures)));
         });
+    }
+
+    /** The voters that would check older data than the caller has seen, and might refuse it for a row that is gone. */
+    private SortedMap<Integer, ClientException> behind(Survey survey, Proposal proposal) {
+        SortedMap<Integer, ClientException> behind = new TreeMap<>();
+        for (GroupDefinition group : PrepareRequest.groups(survey.configuration(), proposal.next())) {
+            long needed = executedAtStart.computeIfAbsent(
+                    group.id(), id -> survey.reached(report -> Survey.applied(report, id)));
+            survey.reports().forEach((node, report) -> {
+                if (survey.roster().voter(node).isPresent() && Survey.applied(report, group.id()) < needed) {
+                    behind.put(
+                            node,
+                            new ClientException(ErrorCode.NOT_READY, "it is catching up in the group " + group.name()));
+                }
+            });
+        }
+        return behind;
     }
 
     private ByteWriter request(Proposal proposal) {
