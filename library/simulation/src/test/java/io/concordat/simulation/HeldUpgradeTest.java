@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,6 +34,8 @@ class HeldUpgradeTest {
 
     private final Set<Long> begun = new TreeSet<>();
     private long writesOfVersionOne;
+    private long mostEntries;
+    private int groups = 2;
     private ScriptedChanges script;
     private long epochBefore = Long.MAX_VALUE;
 
@@ -67,6 +70,7 @@ class HeldUpgradeTest {
         @Override
         public Bytes apply(Command command) {
             long count = entries.rows().count();
+            mostEntries = Math.max(mostEntries, count);
             if (byLength == null) {
                 writesOfVersionOne++;
             } else if (byLength.count() != count) {
@@ -95,7 +99,7 @@ class HeldUpgradeTest {
         });
         script = new ScriptedChanges(
                 plan,
-                cluster -> cluster.changes.groups() == 2
+                cluster -> cluster.changes.groups() == groups
                         && cluster.changes.revision() == revision
                         && !cluster.changes.idleGroups());
         script.pass(300);
@@ -119,6 +123,23 @@ class HeldUpgradeTest {
 
         assertThat(script.cluster.decisions.holds()).isPositive();
         assertThat(begun).hasSize(1).isSubsetOf(checked);
+    }
+
+    @Test
+    void aVoterThatLagsChecksNoOlderDataThanTheCallerHasSeen() {
+        groups = 1;
+        start("raft", Revisions.NEWEST);
+        int leader = script.leader().number;
+        int lagging = leader % script.cluster.nodes.size() + 1;
+        script.cluster.network.link(leader, lagging).faults().delayNanos = 150 * ScriptedChanges.MILLI;
+        script.pass(1_000);
+        long before = mostEntries;
+        script.until("a command is executed", () -> mostEntries > before);
+        long seen = mostEntries;
+
+        script.await(upgrade(0));
+
+        assertThat(checked).isNotEmpty().allMatch(entries -> entries > seen);
     }
 
     @ParameterizedTest
