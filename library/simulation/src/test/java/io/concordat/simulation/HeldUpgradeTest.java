@@ -142,6 +142,27 @@ class HeldUpgradeTest {
         assertThat(checked).isNotEmpty().allMatch(entries -> entries > seen);
     }
 
+    /** A preparation for which nobody asks ends, so the others would lose their work during a long replay. */
+    @Test
+    void aVoterThatLagsKeepsNoOtherFromPreparing() {
+        groups = 1;
+        start("raft", Revisions.NEWEST);
+        int leader = script.leader().number;
+        script.cluster
+                .network
+                .link(leader, leader % script.cluster.nodes.size() + 1)
+                .faults()
+                .cut = true;
+        long before = mostEntries;
+        script.until("a command is executed", () -> mostEntries > before);
+
+        CompletableFuture<Configuration> upgrade = upgrade(0);
+        script.pass(3_000);
+
+        assertThat(upgrade).isNotDone();
+        assertThat(checked).isNotEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({"raft", "pbft"})
     void theGroupsGoOnWhenTheAdministratorAndTheLeaderDieDuringTheHold(String protocol) {

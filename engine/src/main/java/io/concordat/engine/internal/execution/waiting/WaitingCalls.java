@@ -204,7 +204,8 @@ public final class WaitingCalls {
         }
         Waiter waiter = new Waiter(mailbox, request.call(), request.round(), twins);
         twins.waiters.add(waiter);
-        Invariant.check(mailbox.calls.put(waiter.call, waiter) == null, "a call waits twice, and would leak its room");
+        Waiter replaced = mailbox.calls.put(waiter.call, waiter);
+        Invariant.check(replaced == null, "a call waits twice, and would leak its room");
         tell(waiter, Hints.News.WATCHED);
     }
 

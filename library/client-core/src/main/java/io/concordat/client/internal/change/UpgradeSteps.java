@@ -95,9 +95,8 @@ final class UpgradeSteps {
     /** Completes with the hold to submit; empty if no group needs one. Fails with {@link Waiting} or a refusal. */
     CompletableFuture<Optional<Hold.Certificate>> prepare(Survey survey, Proposal proposal) {
         begun = true;
-        SortedMap<Integer, ClientException> behind = behind(survey, proposal);
-        if (!behind.isEmpty()) {
-            return CompletableFuture.failedFuture(new Waiting(behind));
+        for (GroupDefinition group : PrepareRequest.groups(survey.configuration(), proposal.next())) {
+            executedAtStart.computeIfAbsent(group.id(), id -> survey.reached(report -> Survey.applied(report, id)));
         }
         Decoder<Prepared> prepared = (voter, answer) -> ByteReader.all(answer, Prepared::decode);
         return ask(survey, NodeOperations.PREPARE, request(proposal), prepared).thenCompose(answers -> {
@@ -119,21 +118,12 @@ final class UpgradeSteps {
         });
     }
 
-    /** The voters that would check older data than the caller has seen, and might refuse it for a row that is gone. */
-    private SortedMap<Integer, ClientException> behind(Survey survey, Proposal proposal) {
-        SortedMap<Integer, ClientException> behind = new TreeMap<>();
-        for (GroupDefinition group : PrepareRequest.groups(survey.configuration(), proposal.next())) {
-            long needed = executedAtStart.computeIfAbsent(
-                    group.id(), id -> survey.reached(report -> Survey.applied(report, id)));
-            survey.reports().forEach((node, report) -> {
-                if (survey.roster().voter(node).isPresent() && Survey.applied(report, group.id()) < needed) {
-                    behind.put(
-                            node,
-                            new ClientException(ErrorCode.NOT_READY, "it is catching up in the group " + group.name()));
-                }
-            });
-        }
-        return behind;
+    /** Such a voter would check older data than the caller has seen, and might refuse it for a row that is gone. */
+    private boolean lags(Survey survey, int node) {
+        NodeReport report = survey.reports().get(node);
+        return report != null
+                && executedAtStart.entrySet().stream()
+                        .anyMatch(group -> Survey.applied(report, group.getKey()) < group.getValue());
     }
 
     private ByteWriter request(Proposal proposal) {
@@ -205,8 +195,12 @@ final class UpgradeSteps {
         Roster roster = survey.roster();
         return new Poll<T>(client.context.loop, Survey.numbers(roster.voters()))
                 .ask(
-                        node -> client.operation(node, operation, question)
-                                .thenApply(answer -> decode(roster.voter(node).orElseThrow(), answer, survey, decoder)),
+                        node -> lags(survey, node)
+                                ? CompletableFuture.failedFuture(
+                                        new ClientException(ErrorCode.NOT_READY, "it is catching up"))
+                                : client.operation(node, operation, question)
+                                        .thenApply(answer ->
+                                                decode(roster.voter(node).orElseThrow(), answer, survey, decoder)),
                         answers -> false,
                         0)
                 .thenApply(poll -> {
