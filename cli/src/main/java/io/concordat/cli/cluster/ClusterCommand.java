@@ -69,11 +69,13 @@ public final class ClusterCommand {
                             description = "How long the nodes may take to load their state and serve (default 30s).")
                     Duration timeout,
             @Mixin MachineOptions code,
+            @Mixin DeploymentCheck check,
             @Mixin Output output)
             throws IOException {
         Path directory = location.directory();
         MachineDeployment deployment = code.deployment(directory);
         if (deployment != null) {
+            check.run(deployment, directory);
             deploy(deployment, directory);
         }
         try (EarlyClient client = new EarlyClient(directory)) {
@@ -107,7 +109,7 @@ public final class ClusterCommand {
     }
 
     private static void deploy(MachineDeployment deployment, Path directory) {
-        MachineOptions.requireFit(deployment, directory);
+
         deployment.storeInAll(directory);
         NodeProcesses processes = new NodeProcesses(directory);
         List<Integer> behind = processes.members().stream()

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * @param status asks the node once; throws {@link CommandFailed}
  * @param runs whether its process still runs
  */
-record JoinWait(int node, Supplier<StatusReply> status, BooleanSupplier runs) {
+record JoinWait(Supplier<StatusReply> status, BooleanSupplier runs) {
     private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
 
     /** Throws {@link CommandFailed} after the timeout, or when the node has ended. */
@@ -22,8 +22,7 @@ record JoinWait(int node, Supplier<StatusReply> status, BooleanSupplier runs) {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (!hasJoined(deadline)) {
             if (System.nanoTime() - deadline > 0) {
-                throw new CommandFailed(
-                        ErrorCode.NOT_READY, "node " + node + " runs, but follows no leader; see its node.log", "");
+                throw new CommandFailed(ErrorCode.NOT_READY, "it runs, but follows no leader", "");
             }
             LockSupport.parkNanos(POLL_NANOS);
         }

@@ -84,6 +84,9 @@ public final class NodeCommand extends ResultCommand {
     @Mixin
     private MachineOptions code = new MachineOptions();
 
+    @Mixin
+    private DeploymentCheck check = new DeploymentCheck();
+
     @Option(
             names = "--byzantine",
             paramLabel = "KIND",
@@ -137,7 +140,7 @@ public final class NodeCommand extends ResultCommand {
         if (!forms || Files.exists(home.resolve(NodeFile.NAME))) {
             // It refuses a directory that is no node's, before anything is written there.
             NodeFile.read(home);
-            MachineOptions.requireFit(deployment, home);
+            check.run(deployment, home);
         }
         deployment.storeInNode(home);
     }

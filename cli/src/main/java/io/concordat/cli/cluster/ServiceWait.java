@@ -63,16 +63,39 @@ final class ServiceWait {
         try {
             requireEqualSettings(client);
             awaitQuery(client, timeout);
-            processes.members().forEach(node -> awaitJoined(client, node, timeout));
         } catch (CommandFailed e) {
-            if (e.code().equals(ErrorCode.WRONG_CONFIGURATION.name())) {
-                throw e;
+            throw explain(e, "the nodes run, but group " + group + " does not serve", "a leader");
+        }
+        for (int node : processes.members()) {
+            try {
+                awaitJoined(client, node, timeout);
+            } catch (CommandFailed e) {
+                throw explain(
+                        e, "group " + group + " serves, but node " + node + " has not joined it", "every node ready");
             }
-            throw new CommandFailed(
-                            ErrorCode.NOT_READY,
-                            "the nodes run, but group " + group + " does not serve: " + e.getMessage(),
-                            "a leader within --timeout")
-                    .next("See `concordat status` and `concordat cluster logs`.");
+        }
+    }
+
+    /** If a node has ended meanwhile, its log tells more than a lost connection does. */
+    private CommandFailed explain(CommandFailed failure, String what, String expected) {
+        if (failure.code().equals(ErrorCode.WRONG_CONFIGURATION.name())) {
+            return failure;
+        }
+        String message = processes.members().stream()
+                .filter(node -> !processes.inUse(node))
+                .findFirst()
+                .map(this::describeEnded)
+                .orElse(what + ": " + failure.getMessage());
+        return new CommandFailed(ErrorCode.NOT_READY, message, expected + " within --timeout")
+                .next("See `concordat status` and `concordat cluster logs`.");
+    }
+
+    private String describeEnded(int node) {
+        try {
+            return "node " + node + " has stopped; the last lines of " + processes.log(node) + ":\n"
+                    + processes.lastLines(node);
+        } catch (IOException unreadable) {
+            return "node " + node + " has stopped";
         }
     }
 
@@ -112,7 +135,7 @@ final class ServiceWait {
     private void awaitJoined(ClientCore client, int node, Duration timeout) {
         if (client.nodes().contains(node)) {
             Supplier<StatusReply> status = () -> ClientOptions.await(askStatus(client, node, timeout), timeout);
-            new JoinWait(node, status, () -> processes.inUse(node)).await(timeout);
+            new JoinWait(status, () -> processes.inUse(node)).await(timeout);
         }
     }
 }

@@ -103,17 +103,6 @@ public final class MachineOptions {
         return deployment;
     }
 
-    /** Refuses machines that the cluster of {@code directory} could not run, and reports groups that it lacks. */
-    public static void requireFit(MachineDeployment deployment, Path directory) {
-        Configuration known = deployment.requireFit(directory);
-        for (String group : deployment.groups()) {
-            if (known.group(group).isEmpty()) {
-                Output.say("note: the cluster has no group " + group + " yet. When every member runs with this machine,"
-                        + " add it to the list of `concordat config set groups LIST`.");
-            }
-        }
-    }
-
     /** For a class path that is not stored. Like the JVM's, it may have entries that do not exist. */
     public void warnOfMissingJars() {
         given().classPath().stream()

@@ -16,7 +16,6 @@ class JoinWaitTest {
 
     private JoinWait failingTwice(ErrorCode code, boolean runs) {
         return new JoinWait(
-                2,
                 () -> {
                     if (++asked <= 2) {
                         throw new CommandFailed(code, "not accepted in time", "");

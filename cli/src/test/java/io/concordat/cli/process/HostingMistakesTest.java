@@ -2,6 +2,7 @@ package io.concordat.cli.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -155,6 +156,60 @@ class HostingMistakesTest {
     }
 
     @Test
+    void changedCodeUnderTheSameVersionReplacesNothing() throws IOException {
+        NodeCode before = pretendThatAllNodesHaveStarted();
+        MachineJars.write(jar, jars.withAnotherGreeting());
+
+        assertThatThrownBy(() -> check("till.Till")).hasMessageContaining("till/Late.class has changed");
+        for (String command : List.of("cluster up", "node")) {
+            Path directory = command.equals("node") ? cluster.resolve("node-1") : cluster;
+            String[] words = Stream.concat(
+                            Stream.of(command.split(" ", -1)), Stream.of(directory.toString(), "--classpath=" + jar))
+                    .toArray(String[]::new);
+            assertThat(Ran.concordat(words).exits(8).err()).contains("no machine has a new version", "--same-version");
+        }
+        assertThat(new MachineFolder(cluster.resolve("node-1")).read()).isEqualTo(before);
+    }
+
+    @Test
+    void anotherClassUnderTheSameVersionIsRefused() {
+        pretendThatAllNodesHaveStarted();
+
+        assertThatThrownBy(() -> check("till.Closed")).hasMessageContaining("till=till.Closed replaces another");
+    }
+
+    @Test
+    void classesMayBeAddedAndRemovedUnderTheSameVersion() throws IOException {
+        pretendThatAllNodesHaveStarted();
+        var entries = jars.entries();
+        entries.put("fees/Fees.class", entries.remove("till/Needy.class"));
+        entries.put("git.properties", new byte[1]);
+        MachineJars.write(jar, entries);
+
+        assertThatNoException().isThrownBy(() -> check("till.Till"));
+    }
+
+    @Test
+    void aVersionThatIsNotActiveYetMayBeDeployedAndCorrected() throws IOException {
+        pretendThatAllNodesHaveStarted(TILL, "--machine=till=till.TillV2");
+        MachineJars.write(jar, jars.withAnotherGreeting());
+
+        assertThatNoException().isThrownBy(() -> check("till.Till", "till.TillV2"));
+        assertThatNoException().as("or withdrawn").isThrownBy(() -> check("till.Till"));
+    }
+
+    @Test
+    void codeWithWhichOneNodeHasStartedIsAcceptedForTheOthers() throws IOException {
+        pretendThatAllNodesHaveStarted();
+        MachineJars.write(jar, jars.withAnotherGreeting());
+        deployment("till.Till").storeInAll(cluster);
+        MachineFolder second = new MachineFolder(cluster.resolve("node-2"));
+        second.markStarted(second.read());
+
+        assertThatNoException().isThrownBy(() -> check("till.Till"));
+    }
+
+    @Test
     void aDirectoryOfNoNodeGetsNoMachines() {
         Ran.concordat("node", cluster.toString(), "--classpath=" + jar, TILL).exits(2);
 
@@ -189,6 +244,29 @@ class HostingMistakesTest {
 
         assertThatThrownBy(() -> deployment.storeInAll(cluster)).hasMessageContaining("changed while it was copied");
         assertThat(new MachineFolder(cluster).read()).isEqualTo(before);
+    }
+
+    /** Returns the code of node 1. */
+    private NodeCode pretendThatAllNodesHaveStarted(String... machines) {
+        init(machines.length == 0 ? new String[] {TILL} : machines).exits(0);
+        for (int node = 1; node <= 3; node++) {
+            MachineFolder folder = new MachineFolder(cluster.resolve("node-" + node));
+            folder.markStarted(folder.read());
+        }
+        return new MachineFolder(cluster.resolve("node-1")).read();
+    }
+
+    private MachineDeployment deployment(String... classes) {
+        return new MachineDeployment(new NodeCode(
+                List.of(jar),
+                Stream.of(classes)
+                        .map(name -> NamedMachine.parse("till=" + name, false))
+                        .toList()));
+    }
+
+    private void check(String... classes) {
+        MachineDeployment deployment = deployment(classes);
+        deployment.requireNewVersionForChanges(cluster, deployment.requireFit(cluster));
     }
 
     private String refusal(String... machines) {

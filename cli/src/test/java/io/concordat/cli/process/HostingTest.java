@@ -10,6 +10,8 @@ import io.concordat.node.internal.process.PortAllocator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -80,6 +82,10 @@ class HostingTest {
         assertThat(call("Two")).isEqualTo("2");
         assertThat(call("Add {\"amount\":1}")).isEqualTo("6");
 
+        MachineJars.write(home.resolve("till.jar"), jars.withAnotherGreeting());
+        shell.inProcess("cluster up ./c --classpath ./till.jar").exits(8);
+        up("./c --classpath ./till.jar --same-version");
+
         online("counter add visits");
         run("cluster down ./c");
         assertThat(run("inspect state ./c/node-1 --entries --readable").out()).contains("visits", "acme", "value=6");
@@ -104,8 +110,8 @@ class HostingTest {
                         .exits(8)
                         .err())
                 .contains("versions [1]", "Nothing was changed");
-        String refusal =
-                shell.concordat("node c/node-1 --machine till=till.Closed").err();
+        String refusal = shell.concordat("node c/node-1 --same-version --machine till=till.Closed")
+                .err();
         assertThat(refusal).contains("closed today", "To go back, pass --classpath");
         String wayBack = refusal.replaceFirst("(?s).*To go back, pass (.*?'till=till.Till').*", "$1");
         shell.concordat("cluster up c --timeout 2m " + wayBack).exits(0);
@@ -173,6 +179,28 @@ class HostingTest {
 
         assertThat(online("upgrade --dry-run").out()).contains("main/till=1");
         assertThat(home.resolve("c/node-1/machines")).doesNotExist();
+    }
+
+    @Test
+    @Tag("nightly")
+    void clusterUpNamesTheNodeThatIsFrozenOrHasStopped() throws Exception {
+        run("init ./c" + ports() + CODE);
+        up("./c");
+        NodeProcesses processes = new NodeProcesses(home.resolve("c"));
+        assertThat(processes.signal(2, "STOP")).isTrue();
+        try {
+            assertThat(shell.inProcess("cluster up ./c --timeout 20s").exits(1).err())
+                    .contains("serves, but node 2 has not joined");
+
+            // The kill comes after the command has seen that all nodes run, while it waits for node 2.
+            CompletableFuture<Void> killed = CompletableFuture.runAsync(
+                    () -> processes.kill(2), CompletableFuture.delayedExecutor(20, TimeUnit.SECONDS));
+            assertThat(shell.inProcess("cluster up ./c --timeout 2m").exits(1).err())
+                    .contains("node 2 has stopped", "ready node=2");
+            killed.join();
+        } finally {
+            processes.kill(2);
+        }
     }
 
     private static String ports() {

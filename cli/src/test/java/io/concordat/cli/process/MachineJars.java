@@ -1,5 +1,6 @@
 package io.concordat.cli.process;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordat.storage.internal.files.Volume;
@@ -75,6 +76,14 @@ final class MachineJars {
     /** A copy that the caller may change. */
     SortedMap<String, byte[]> entries() {
         return new TreeMap<>(classes);
+    }
+
+    /** As {@link #entries}, after an edit of the class {@code Late}. */
+    SortedMap<String, byte[]> withAnotherGreeting() {
+        SortedMap<String, byte[]> entries = entries();
+        String late = new String(classes.get("till/Late.class"), ISO_8859_1);
+        entries.put("till/Late.class", late.replace("hello", "jello").getBytes(ISO_8859_1));
+        return entries;
     }
 
     /** Overwrites the file in place, as {@code cp} does. */

@@ -21,8 +21,11 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,11 +136,7 @@ public final class MachineDeployment {
                 newest = FirstConfiguration.of(homes.first(), catalog, null, false);
                 List<String> groups =
                         newest.groups().stream().map(GroupDefinition::name).toList();
-                homes.all().values().stream()
-                        .map(home -> new MachineFolder(home).started())
-                        .filter(started -> !started.isEmpty())
-                        .findFirst()
-                        .ifPresent(started -> requireVersionOf(started, groups));
+                startedIn(homes).findFirst().ifPresent(started -> requireVersionOf(started, groups));
             }
             catalog.require(newest);
             return newest;
@@ -148,15 +147,65 @@ public final class MachineDeployment {
         }
     }
 
-    /** Epoch 0 names no versions, but a group runs one of those with which a node has started. */
-    private void requireVersionOf(NodeCode started, List<String> groups) {
-        SortedMap<String, List<String>> before;
-        try {
-            before = catalogOf(started).abilities().machines();
-        } catch (ConfigRefused noLongerLoads) {
-            // As after a change of the JVM. The start of the node checks the version in any case.
+    private static Stream<NodeCode> startedIn(NodeHomes homes) {
+        return homes.all().values().stream()
+                .map(home -> new MachineFolder(home).started())
+                .filter(started -> !started.isEmpty());
+    }
+
+    /**
+     * Refuses changed code under unchanged versions, because the members would give different results during a rolling
+     * restart. Code with which one of the nodes has started is accepted, so that a deployment can go on or go back.
+     *
+     * @param known what {@link #requireFit} has returned
+     */
+    public void requireNewVersionForChanges(Path directory, Configuration known) {
+        if (offersUpgrade(known)) {
             return;
         }
+        List<Optional<String>> changes = startedIn(new NodeHomes(directory))
+                .map(started -> CodeChange.between(started, code).filter(change -> keepsVersionsOf(started)))
+                .toList();
+        if (!changes.isEmpty() && changes.stream().allMatch(Optional::isPresent)) {
+            throw new ConfigRefused(
+                    ErrorCode.WRONG_VERSION,
+                    changes.get(0).orElseThrow() + ", but no machine has a new version. Members that run different code"
+                            + " under one version diverge, and can change results that clients have received."
+                            + " Nothing was changed",
+                    "the change in a new version(), with --machine for the old and the new one; or --same-version, if"
+                            + " every command and timer gives the same result as before");
+        }
+    }
+
+    /** A version that is not active yet may still be corrected. */
+    private boolean offersUpgrade(Configuration known) {
+        SortedMap<String, List<String>> offered = catalog.abilities().machines();
+        return known.groups().stream().anyMatch(group -> {
+            List<String> versions = offered.getOrDefault(known.typeOf(group).orElse(group.name()), List.of());
+            return !versions.isEmpty() && !group.versions().contains(versions.get(versions.size() - 1));
+        });
+    }
+
+    private boolean keepsVersionsOf(NodeCode started) {
+        SortedMap<String, List<String>> before = versionsOf(started);
+        SortedMap<String, List<String>> offered = catalog.abilities().machines();
+        return !before.isEmpty()
+                && before.entrySet().stream()
+                        .allMatch(had -> had.getValue().equals(offered.getOrDefault(had.getKey(), had.getValue())));
+    }
+
+    /** Empty if the code no longer loads, as after a change of the JVM. A node checks the version at its start. */
+    private static SortedMap<String, List<String>> versionsOf(NodeCode started) {
+        try {
+            return catalogOf(started).abilities().machines();
+        } catch (ConfigRefused noLongerLoads) {
+            return new TreeMap<>();
+        }
+    }
+
+    /** Epoch 0 names no versions, but a group runs one of those with which a node has started. */
+    private void requireVersionOf(NodeCode started, List<String> groups) {
+        SortedMap<String, List<String>> before = versionsOf(started);
         for (String group : groups) {
             List<String> had = before.getOrDefault(group, List.of());
             List<String> has = catalog.abilities().machines().getOrDefault(group, List.of());
