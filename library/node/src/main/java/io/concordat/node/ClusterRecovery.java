@@ -418,8 +418,12 @@ public final class ClusterRecovery {
     }
 
     /** Beside a cluster that works, a recovered one would give each lock a second holder. */
-    private static void requireNoQuorum(NodeDirectory directory) {
-        String sign = OtherMembers.signOfService(directory);
+    private void requireNoQuorum(NodeDirectory directory) {
+        ClusterFile first = directory.epochs().first();
+        Path shared = HomeSwap.clusterDirectory(home, first.id().toHex());
+        EpochHistory own = directory.epochs().known();
+        EpochHistory around = shared == null ? own : EpochsFile.newest(List.of(shared), first);
+        String sign = OtherMembers.signOfService(directory, around.epoch() > own.epoch() ? around : own, warnings);
         if (sign != null) {
             throw ConfigRefused.usage(
                     sign + ", so a recovery would make a second cluster; nothing was changed",

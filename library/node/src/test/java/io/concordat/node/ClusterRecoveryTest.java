@@ -28,6 +28,8 @@ import io.concordat.storage.internal.files.DurableFiles;
 import io.concordat.storage.internal.files.Volume;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -134,6 +136,11 @@ class ClusterRecoveryTest {
             Bytes id = cluster.file().id();
             assertThatThrownBy(recovery(cluster.home(3))::run).hasMessageContaining("have a quorum");
 
+            Path key = cluster.home(3).resolve(ClientFile.NAME);
+            Files.move(key, home.resolve("aside"));
+            assertThatThrownBy(recovery(cluster.home(3))::run).hasMessageContaining("members are running");
+            Files.move(home.resolve("aside"), key);
+
             // A member may have stopped because of its certificate.
             Path settings = cluster.home(3).resolve(NodeFile.NAME);
             Files.writeString(
@@ -146,6 +153,38 @@ class ClusterRecoveryTest {
             assertThatThrownBy(recovery(cluster.home(3))::run).hasMessageContaining("refuse the key");
             assertThat(cluster.file().id()).isEqualTo(id);
         }
+    }
+
+    @Test
+    void aQuorumThatHasShrunkSinceTheMemberStoppedIsNoticed() throws Exception {
+        try (TicketCluster cluster =
+                TicketCluster.init(home.resolve("c"), "raft", 4).startAll()) {
+            cluster.add(7);
+            cluster.stop(4);
+            try (ConcordatAdmin admin = cluster.admin()) {
+                admin.remove(3);
+            }
+            cluster.stop(3);
+            cluster.add(1);
+
+            assertThatThrownBy(recovery(cluster.home(4))::run).hasMessageContaining("have a quorum");
+        }
+    }
+
+    @Test
+    @Tag("nightly")
+    void aSilentMemberIsAskedAgainAndThenReported() throws Exception {
+        TicketCluster cluster = TicketCluster.init(home.resolve("c"), "raft", 2);
+        try (cluster) {
+            cluster.startAll().add(7);
+        }
+        List<String> warnings = new ArrayList<>();
+        int port = cluster.file().roster().member(2).orElseThrow().clientPort();
+        try (ServerSocket silent = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
+            recovery(cluster.home(1)).onWarning(warnings::add).run();
+        }
+
+        assertThat(warnings).anyMatch(warning -> warning.contains("neither answered nor refused"));
     }
 
     @Test

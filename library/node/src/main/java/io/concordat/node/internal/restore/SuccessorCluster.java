@@ -156,6 +156,12 @@ public final class SuccessorCluster {
     public void warnOfChanges(Configuration old, Consumer<String> warnings) {
         warnOfNewPowers(old, warnings);
         UpgradeRisks.ofRevision(old, next.revision()).ifPresent(warnings);
+        if (old.revision() < next.revision()
+                && old.groups().stream().anyMatch(group -> group.services().isEmpty())) {
+            warnings.accept("The old cluster ran engine revision " + old.revision() + ", and the new one runs "
+                    + next.revision() + " at once. A command fails if it does what that revision forbids: see"
+                    + " docs/operate/upgrade.md. To keep the old rules, use the earlier release for this step.");
+        }
     }
 
     /** If a secret has power that had none in {@code old}, or a key escapes the restrictions of that cluster. */
