@@ -12,8 +12,11 @@ import example.schema.Tills.Parts;
 import io.concordat.Concordat;
 import io.concordat.NodeBuilder;
 import io.concordat.api.Codec;
+import io.concordat.api.Command;
 import io.concordat.api.KeyRange;
+import io.concordat.api.KeyedState;
 import io.concordat.api.Node;
+import io.concordat.api.Query;
 import io.concordat.api.StateMachine;
 import io.concordat.api.StateMap;
 import io.concordat.api.StateSchema;
@@ -26,6 +29,8 @@ import io.concordat.node.internal.process.PortAllocator;
 import io.concordat.records.Descending;
 import io.concordat.records.RecordCodec;
 import io.concordat.records.RecordKeyCodec;
+import io.concordat.records.RecordMachine;
+import io.concordat.records.Since;
 import io.concordat.records.StoredAs;
 import io.concordat.remote.ConcordatAdmin;
 import java.io.IOException;
@@ -120,6 +125,53 @@ class StoredSchemaTest {
         assertThat(add(build.apply(sums(computed)), 5)).isEqualTo(105);
         assertThat(add(build.apply(sums(computed, Kept.class, Kept::new, Kept::cents)), 5))
                 .isEqualTo(110);
+    }
+
+    record Noted(long total, String note) {}
+
+    record NotedLater(long total, @Since("2") String note) {}
+
+    @Test
+    void aComponentThatIsAddedWithoutSinceDoesNotStart() throws Exception {
+        add(alone(FIRST), 100);
+        Parts forgotten = sums("sums", Noted.class, sum -> new Noted(sum, null), Noted::total);
+        Parts marked = sums("sums", NotedLater.class, sum -> new NotedLater(sum, null), NotedLater::total);
+
+        assertThatThrownBy(() -> add(alone(version("1", forgotten)).host("till", version("2", forgotten)), 0))
+                .isInstanceOf(StartRefused.class)
+                .hasMessageContainingAll("adds [Noted.note] to the map 'sums'", "@Since");
+        assertThat(upgrade(version("1", marked), version("2", marked))).isEqualTo(105);
+    }
+
+    static final class WiderTill extends RecordMachine<WiderTill.Request> {
+        sealed interface Request {}
+
+        record Add(String tenant, long amount, String note) implements Request, Command.Returning<Long> {}
+
+        record Ping() implements Request, Query.Returning<Long> {}
+
+        WiderTill() {
+            super(RecordCodec.calls(Request.class));
+        }
+
+        @Override
+        protected void open(KeyedState state, Handlers on) {
+            var add = sums("sums").apply(state);
+            on.command(
+                    Add.class,
+                    (request, context) -> add.applyAsLong(new Tills.Add(request.tenant(), request.amount())));
+            on.query(Ping.class, (ping, context) -> 0L);
+        }
+    }
+
+    @Test
+    void aRequestThatGrowsWithoutSinceDoesNotStartButANewRequestIsNoCause() throws Exception {
+        add(alone(FIRST), 100);
+
+        assertThatThrownBy(() -> alone(WiderTill::new).start().close())
+                .hasMessageContaining("adds [Add.note] to a request")
+                .hasMessageNotContaining("Ping");
+        assertThat(add(alone(FIRST), 5)).isEqualTo(105);
     }
 
     record Rising(long cents) {}

@@ -215,8 +215,10 @@ public final class MachineSchema {
             case ADDED -> !hasReplacement(part, added) && !survey.holds(part);
             case COMPUTED_AFTER_READ, UNDECLARED, ABANDONED -> true;
         });
-        return Stream.concat(ofParts.stream(), comparison.changedIndexes().stream())
+        List<Misread> found = Stream.concat(ofParts.stream(), comparison.changedIndexes().stream())
                 .toList();
+        // A rename would be reported as an addition too.
+        return found.isEmpty() ? comparison.additions() : found;
     }
 
     private static boolean hasReplacement(StoredPart part, List<StoredPart> added) {

@@ -68,6 +68,15 @@ public sealed interface Misread {
         }
     }
 
+    /** What another build of the same version stores or exchanges, and the build before it did not. */
+    record Added(String subject, SortedSet<String> added) implements Misread {
+        @Override
+        public String explain(String code) {
+            return code + " adds " + added + " to " + subject + " without a new version, so members would diverge:"
+                    + " mark each addition with @Since and the next version";
+        }
+    }
+
     record ChangedIndex(StoredPart index) implements Misread {
         @Override
         public String explain(String code) {

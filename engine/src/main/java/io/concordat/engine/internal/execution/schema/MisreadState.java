@@ -13,6 +13,7 @@ import java.util.List;
 public final class MisreadState extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final int CONSENT_DIGITS = 8;
+    private static final String MISREADS = "this code would misread the stored state";
 
     private MisreadState(String message) {
         super(message);
@@ -27,11 +28,22 @@ public final class MisreadState extends RuntimeException {
      * findings, so it covers all groups of a type, and no later mistake.
      */
     public static void refuse(String group, List<Misread> found, Settings own) {
-        refuseFor(group, found.stream().map(each -> each.explain("this code")).toList(), own);
+        String fault = found.stream().allMatch(Misread.Added.class::isInstance)
+                ? "the records of the active version have changed"
+                : MISREADS;
+        refuse(
+                group,
+                fault,
+                found.stream().map(each -> each.explain("this code")).toList(),
+                own);
     }
 
     /** As {@link #refuse}, with the causes in words. */
     public static void refuseFor(String group, List<String> causes, Settings own) {
+        refuse(group, MISREADS, causes, own);
+    }
+
+    private static void refuse(String group, String fault, List<String> causes, Settings own) {
         if (causes.isEmpty()) {
             return;
         }
@@ -39,7 +51,7 @@ public final class MisreadState extends RuntimeException {
         String consent = "s"
                 + Hash.of(Bytes.utf8(String.join("\n", causes))).bytes().toHex().substring(0, CONSENT_DIGITS);
         if (!ReplaySettings.acceptsSchema(own, consent)) {
-            throw new MisreadState("group " + group + ": this code would misread the stored state: "
+            throw new MisreadState("group " + group + ": " + fault + ": "
                     + Misread.explain(causes)
                     + ". Nothing was changed, so the previous code still starts. If you are sure that nothing is lost,"
                     + " start with " + ReplaySettings.ACCEPT_SCHEMA + " = \"" + consent

@@ -129,6 +129,19 @@ public final class SchemaComparison {
         }
     }
 
+    /** What the reading code adds to the values and calls that both have. New parts and new requests do not count. */
+    List<Misread> additions() {
+        List<Misread> found = new ArrayList<>();
+        for (Misread each : new SchemaComparison(read.schema, stored.schema, List.of()).misreads(part -> true)) {
+            if (each instanceof Misread.Values values) {
+                found.add(new Misread.Added(values.part().toString(), values.unread()));
+            } else if (each instanceof Misread.Call call) {
+                found.add(new Misread.Added(call.subject(), call.unread()));
+            }
+        }
+        return found;
+    }
+
     /** The stored indexes whose entries the reading code looks up by other bytes. */
     List<Misread> changedIndexes() {
         Map<Bytes, List<StoredPart>> readers = read.schema.indexes().stream()
