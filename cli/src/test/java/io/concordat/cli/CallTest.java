@@ -380,7 +380,7 @@ class CallTest {
                 "Place | {'order':{'id':''}} | field order.id: Invalid UUID",
                 "Place | {'order':{'id':'abcdefghijklmnopqrstuv=='}} | field order.id: Invalid UUID",
                 "Rate | {'votes':{'1':{},'01':{}}} | must be written as '1'",
-                "Place | {'order':{'at':'noon'}} | ISO 8601",
+                "Place | {'order':{'at':'noon'}} | ISO 8601, such as 2020-01-31T12:00:00Z",
                 "Place | {'order':{'size':0}} | field order.size: the value does not fit",
                 "Place | {'order':{'payment':{'Cash':{}}}} | there is no case Cash"
             })

@@ -63,7 +63,7 @@ public final class Timers<K> {
 
     /**
      * Sets the timer of {@code key}, in place of one that it has, to a {@linkplain Expiry#date date}. A date that has
-     * passed counts as the present one, so that timer runs after those that are due already.
+     * passed counts as the present one, so that timer runs after those of this set whose dates have passed.
      */
     public void at(K key, Instant date, Expiry context) {
         Instant earliest = context.hasDate() && date.isBefore(context.date()) ? context.date() : date;

@@ -102,8 +102,7 @@ public final class ClusterCommand {
                     "up: " + nodes + " nodes, started " + started);
             return 0;
         } catch (TimeoutException e) {
-            throw new CommandFailed(
-                            ErrorCode.NOT_READY, String.valueOf(e.getMessage()), "every node ready within --timeout")
+            throw new CommandFailed(ErrorCode.NOT_READY, String.valueOf(e.getMessage()), "")
                     .next("`concordat cluster logs` shows the logs of the nodes.");
         }
     }

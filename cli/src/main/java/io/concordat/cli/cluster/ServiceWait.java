@@ -64,20 +64,19 @@ final class ServiceWait {
             requireEqualSettings(client);
             awaitQuery(client, timeout);
         } catch (CommandFailed e) {
-            throw explain(e, "the nodes run, but group " + group + " does not serve", "a leader");
+            throw explain(e, "the nodes run, but group " + group + " does not serve");
         }
         for (int node : processes.members()) {
             try {
                 awaitJoined(client, node, timeout);
             } catch (CommandFailed e) {
-                throw explain(
-                        e, "group " + group + " serves, but node " + node + " has not joined it", "every node ready");
+                throw explain(e, "group " + group + " serves, but node " + node + " has not joined it");
             }
         }
     }
 
     /** If a node has ended meanwhile, its log tells more than a lost connection does. */
-    private CommandFailed explain(CommandFailed failure, String what, String expected) {
+    private CommandFailed explain(CommandFailed failure, String what) {
         if (failure.code().equals(ErrorCode.WRONG_CONFIGURATION.name())) {
             return failure;
         }
@@ -86,14 +85,13 @@ final class ServiceWait {
                 .findFirst()
                 .map(this::describeEnded)
                 .orElse(what + ": " + failure.getMessage());
-        return new CommandFailed(ErrorCode.NOT_READY, message, expected + " within --timeout")
+        return new CommandFailed(ErrorCode.NOT_READY, message, "")
                 .next("See `concordat status` and `concordat cluster logs`.");
     }
 
     private String describeEnded(int node) {
         try {
-            return "node " + node + " has stopped; the last lines of " + processes.log(node) + ":\n"
-                    + processes.lastLines(node);
+            return "node " + node + " has stopped; see " + processes.log(node) + "\n" + processes.lastLines(node);
         } catch (IOException unreadable) {
             return "node " + node + " has stopped";
         }

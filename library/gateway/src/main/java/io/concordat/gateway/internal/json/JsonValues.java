@@ -58,6 +58,10 @@ final class JsonValues extends SimpleModule {
         T read(JsonParser parser, DeserializationContext context) throws IOException;
     }
 
+    /** ISO 8601 has other forms too, such as a time without an offset. */
+    private static final Map<String, String> TIME_EXAMPLES = Map.of(
+            "Instant", "2020-01-31T12:00:00Z", "OffsetDateTime", "2020-01-31T12:00:00+01:00", "Duration", "PT10M");
+
     JsonValues() {
         addDeserializer(Bytes.class, reader(JsonValues::bytes, null));
         addDeserializer(
@@ -126,8 +130,10 @@ final class JsonValues extends SimpleModule {
             return RecordCodec.of(type.getRawClass())
                     .decode(RecordCodec.of(String.class).encode(text));
         } catch (MalformedException e) {
+            String name = type.getRawClass().getSimpleName();
+            String example = TIME_EXAMPLES.containsKey(name) ? ", such as " + TIME_EXAMPLES.get(name) : "";
             throw new IllegalArgumentException(
-                    "'" + text + "' is no " + type.getRawClass().getSimpleName() + " in the form of ISO 8601", e);
+                    "'" + text + "' is no " + name + " in the form of ISO 8601" + example, e);
         }
     }
 

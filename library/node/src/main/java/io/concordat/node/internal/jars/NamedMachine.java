@@ -108,8 +108,8 @@ public record NamedMachine(String name, boolean isType, String code, boolean onD
         } catch (ClassNotFoundException | NoClassDefFoundError e) {
             throw refused(
                     e.toString(),
-                    "the full name of a class in --classpath, which must also name its libraries. Unpack a Spring Boot"
-                            + " jar with `jar xf`, and pass --classpath 'BOOT-INF/classes:BOOT-INF/lib/*'");
+                    "the full name of a class with its package, such as shop.Shop. --classpath must name its"
+                            + " jar and its libraries");
         } catch (UnsupportedClassVersionError e) {
             throw refused(
                     e.toString(),

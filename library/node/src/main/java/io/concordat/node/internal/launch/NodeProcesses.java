@@ -223,8 +223,10 @@ public final class NodeProcesses {
             }
             if (dead || System.nanoTime() > deadline) {
                 throw new TimeoutException("node " + starting.node
-                        + (dead ? " ended with status " + starting.process.exitValue() : " is not ready in time")
-                        + "; the last lines of " + log(starting.node) + ":\n" + lastLines(starting.node));
+                        + (dead
+                                ? " ended with status " + starting.process.exitValue()
+                                : " is not ready within the timeout")
+                        + "; see " + log(starting.node) + "\n" + lastOf(since(starting)));
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
@@ -245,8 +247,11 @@ public final class NodeProcesses {
 
     /** The end of a node's log. */
     public String lastLines(int node) throws IOException {
-        List<String> lines =
-                Files.exists(log(node)) ? end(log(node), MAX_READ).lines().toList() : List.of();
+        return Files.exists(log(node)) ? lastOf(end(log(node), MAX_READ)) : "";
+    }
+
+    private static String lastOf(String text) {
+        List<String> lines = text.lines().toList();
         return String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
     }
 
