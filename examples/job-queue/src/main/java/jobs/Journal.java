@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import jobs.JobQueue.Request;
 
-/** Writes one line for each batch of changes. The line begins with the index of the batch. */
+/** Writes one line for each batch of changes. It begins with the batch's index, and may have nothing else. */
 public record Journal(Path file) implements TypedChanges.Listener<Request, Object> {
     public static void main(String[] args) throws Exception {
         Journal journal = new Journal(Path.of(args[1]));
@@ -29,7 +29,7 @@ public record Journal(Path file) implements TypedChanges.Listener<Request, Objec
     }
 
     @Override
-    public void changedWithoutCommand(long index) {} // By default, a timer that publishes nothing is a gap.
+    public void changedWithoutCommand(long index) {} // The journal needs only commands, and no timers.
 
     @Override
     public void gap(long index) {
