@@ -384,6 +384,10 @@ public final class SimulatedClient {
         status(node).whenComplete((status, failure) -> bytes.accept(status == null ? -1 : status.getPendingBytes()));
     }
 
+    public int machine() {
+        return machine;
+    }
+
     /** Fails for a node of an epoch that this client has yet to learn. */
     private CompletableFuture<StatusReply> status(int node) {
         return client().allMembers().contains(node)

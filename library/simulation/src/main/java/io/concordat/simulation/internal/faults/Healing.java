@@ -362,6 +362,12 @@ public final class Healing {
                 last = Math.max(
                         last, cluster.network.link(node.number, other.number).lastArrival());
             }
+            // A large request that has entered a slow link holds up the later ones on its connection.
+            for (SimulatedClient client : clients) {
+                last = Math.max(
+                        last,
+                        cluster.network.link(client.machine(), node.number).lastArrival());
+            }
         }
         time.runUntil(last);
     }
