@@ -233,9 +233,11 @@ public final class SimulatedNode {
         return !files.first(world.first()).equals(world.first());
     }
 
-    /** Whether the others refuse it for its files, or its state is damaged or still in repair. */
+    /** Whether the others refuse it for its files, or its state is damaged, in repair or in a wrong checkpoint. */
     public boolean differs() {
-        return (missedEdit() && world.decisions.newest().epoch() == 0) || hasDamagedState();
+        return (missedEdit() && world.decisions.newest().epoch() == 0)
+                || hasDamagedState()
+                || hosted().anyMatch(each -> each.damage.lingers());
     }
 
     public boolean hasDamagedState() {

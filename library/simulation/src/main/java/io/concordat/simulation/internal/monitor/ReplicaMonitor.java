@@ -303,6 +303,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
         if (epoch != start.context().epoch()) {
             epoch = start.context().epoch();
             votes.clear();
+            damage.epochBegins();
             leader = 0;
         }
         replication().starts(node);
@@ -335,6 +336,7 @@ public final class ReplicaMonitor implements DiskImage.Listener {
 
     private void stepped(Protocol running, Event event, List<Effect> effects) {
         checkVotes(effects);
+        damage.stepped(running, effects);
         if (dates != null) {
             dates.stepped(event, effects);
         }

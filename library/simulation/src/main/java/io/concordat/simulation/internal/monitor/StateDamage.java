@@ -3,8 +3,12 @@ package io.concordat.simulation.internal.monitor;
 import io.concordat.api.Command;
 import io.concordat.api.KeyedState;
 import io.concordat.bytes.Bytes;
+import io.concordat.pbft.PbftMessage.Beat;
+import io.concordat.protocol.Effect;
+import io.concordat.protocol.Protocol;
 import io.concordat.simulation.internal.invariants.ExecutionInvariants.CommandPosition;
 import io.concordat.simulation.internal.invariants.StateInvariants;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +33,12 @@ public final class StateDamage {
     private long found;
 
     private @Nullable SurplusKeys surplus;
+
+    /** Up to this index, the replica may have signed the checkpoint of a damaged state. */
+    private long damagedUpTo;
+
+    /** Under PBFT, its stable checkpoint. */
+    private long provedUpTo = Long.MAX_VALUE;
 
     StateDamage(int node, StateInvariants invariants) {
         this.node = node;
@@ -86,6 +96,29 @@ public final class StateDamage {
     /** The state has this value. */
     void holds(long stored) {
         present = stored >>> SHIFT;
+    }
+
+    void epochBegins() {
+        damagedUpTo = 0;
+        provedUpTo = Long.MAX_VALUE;
+    }
+
+    void stepped(Protocol protocol, List<Effect> effects) {
+        if (present != 0 || pending != 0) {
+            damagedUpTo = Math.max(damagedUpTo, protocol.status().commitIndex());
+        }
+        if (damagedUpTo > 0) {
+            for (Effect effect : effects) {
+                if (effect instanceof Effect.Send send && send.message() instanceof Beat beat) {
+                    provedUpTo = beat.stable();
+                }
+            }
+        }
+    }
+
+    /** No replica signs a checkpoint twice, so under PBFT a repaired one is faulty until a later one is stable. */
+    public boolean lingers() {
+        return provedUpTo < damagedUpTo;
     }
 
     /** 0 for none. */
