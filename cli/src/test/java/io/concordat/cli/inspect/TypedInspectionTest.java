@@ -268,7 +268,7 @@ class TypedInspectionTest {
         assertThat(run("inspect log ./c/node-1 --machine heap=shop.Missing")
                         .exits(2)
                         .err())
-                .contains("BOOT-INF/classes")
+                .contains("with its package", "--classpath must name its jar")
                 .doesNotContain("constructor");
     }
 

@@ -96,6 +96,8 @@ class HostingMistakesTest {
     void aSpringBootJarAndClassesOfANewerJavaAreRefused() throws IOException {
         MachineJars.write(jar, Map.of("BOOT-INF/classes/till/Till.class", new byte[1]));
         assertThat(refusal(TILL)).contains("is a Spring Boot jar");
+        assertThat(Ran.concordat("call", "--classpath=" + jar, TILL).exits(2).err())
+                .contains("BOOT-INF/classes");
 
         byte[] newer = jars.entries().get("till/Till.class").clone();
         newer[6] = 1; // the high byte of the major version
