@@ -118,6 +118,12 @@ class HeldUpgradeTest {
     @CsvSource({"raft,0,11", "raft,1,10", "pbft,0,10", "pbft,1,11"})
     void noCommandComesBetweenTheLastCheckAndTheSwitch(String protocol, int group, int revision) {
         start(protocol, revision);
+        // With a nearby administrator, the switch follows the last check before any client has sent a command.
+        int administrator = script.cluster.machines.administrator(0);
+        for (SimulatedNode node : script.cluster.nodes) {
+            script.cluster.network.link(administrator, node.number).faults().delayNanos = 50 * ScriptedChanges.MILLI;
+        }
+
         script.await(upgrade(group));
         script.until("version 2 runs", () -> !begun.isEmpty());
 
