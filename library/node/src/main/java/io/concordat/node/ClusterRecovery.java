@@ -315,12 +315,15 @@ public final class ClusterRecovery {
                 first.id(), cluster.result(survivor.indexes()), directory.own().reserveBytes());
     }
 
-    /** The directory of the whole cluster may prove revocations that this member has missed. */
-    private Configuration withLaterKeys(Configuration own, ClusterFile first) {
+    /** What the directory of the whole cluster knows, which this member may have missed. Without one, only epoch 0. */
+    private EpochHistory sharedHistory(ClusterFile first) {
         Path shared = HomeSwap.clusterDirectory(home, first.id().toHex());
-        Configuration later = shared == null
-                ? null
-                : EpochsFile.newest(List.of(shared), first).configuration();
+        return shared == null ? first.history() : EpochsFile.newest(List.of(shared), first);
+    }
+
+    /** A revocation counts even if this member has missed it. */
+    private Configuration withLaterKeys(Configuration own, ClusterFile first) {
+        Configuration later = sharedHistory(first).configuration();
         return later != null && later.epoch() > own.epoch() ? LaterKeys.appliedTo(own, later) : own;
     }
 
@@ -374,7 +377,7 @@ public final class ClusterRecovery {
     /** A member that was stopped to save its log has missed what followed, such as the revocation of the culprit. */
     private void requirePresent(Configuration known, ClusterFile first) {
         Path shared = HomeSwap.clusterDirectory(home, first.id().toHex());
-        if (shared != null && EpochsFile.newest(List.of(shared), first).epoch() > known.epoch()) {
+        if (shared != null && sharedHistory(first).epoch() > known.epoch()) {
             throw ConfigRefused.usage(
                     home + " has missed changes of the cluster, so revoked keys could return; nothing was changed",
                     "a member that ran until the end, or a copy of " + shared.resolve(EpochsFile.NAME) + " in " + home);
@@ -419,11 +422,9 @@ public final class ClusterRecovery {
 
     /** Beside a cluster that works, a recovered one would give each lock a second holder. */
     private void requireNoQuorum(NodeDirectory directory) {
-        ClusterFile first = directory.epochs().first();
-        Path shared = HomeSwap.clusterDirectory(home, first.id().toHex());
         EpochHistory own = directory.epochs().known();
-        EpochHistory around = shared == null ? own : EpochsFile.newest(List.of(shared), first);
-        String sign = OtherMembers.signOfService(directory, around.epoch() > own.epoch() ? around : own, warnings);
+        EpochHistory shared = sharedHistory(directory.epochs().first());
+        String sign = OtherMembers.signOfService(directory, shared.epoch() > own.epoch() ? shared : own, warnings);
         if (sign != null) {
             throw ConfigRefused.usage(
                     sign + ", so a recovery would make a second cluster; nothing was changed",

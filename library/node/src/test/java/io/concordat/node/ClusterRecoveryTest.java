@@ -12,6 +12,7 @@ import io.concordat.bytes.Hash;
 import io.concordat.change.ClusterMember;
 import io.concordat.change.Configuration;
 import io.concordat.change.Right;
+import io.concordat.change.internal.parts.Revisions;
 import io.concordat.client.MemberAddress;
 import io.concordat.files.ClientFile;
 import io.concordat.files.ClusterFile;
@@ -185,6 +186,27 @@ class ClusterRecoveryTest {
         }
 
         assertThat(warnings).anyMatch(warning -> warning.contains("neither answered nor refused"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,1", "0,0"})
+    void aRecoveryThatRaisesTheRevisionOfAMachineSaysSo(int revisionsBehind, int expected) throws Exception {
+        TicketCluster cluster = TicketCluster.init(home.resolve("c"), "raft", 1);
+        for (Path directory : List.of(cluster.directory, cluster.home(1))) {
+            Path file = directory.resolve(ClusterFile.NAME);
+            ClusterFile older = ClusterFile.read(file).withRevision(Revisions.NEWEST - revisionsBehind);
+            Files.writeString(file, older.write());
+        }
+        try (cluster) {
+            cluster.startAll().add(7);
+        }
+        List<String> warnings = new ArrayList<>();
+
+        recovery(cluster.home(1)).onWarning(warnings::add).run();
+
+        assertThat(warnings)
+                .filteredOn(warning -> warning.contains("the new one runs " + Revisions.NEWEST))
+                .hasSize(expected);
     }
 
     @Test
