@@ -108,7 +108,6 @@ public final class ClusterCommand {
     }
 
     private static void deploy(MachineDeployment deployment, Path directory) {
-
         deployment.storeInAll(directory);
         NodeProcesses processes = new NodeProcesses(directory);
         List<Integer> behind = processes.members().stream()
@@ -116,8 +115,8 @@ public final class ClusterCommand {
                 .toList();
         if (!behind.isEmpty()) {
             Output.say("note: the nodes " + behind + " still run their earlier code. Restart them one at a time, with"
-                    + " `concordat cluster down DIR/node-I` and `concordat cluster up DIR`. Then `concordat upgrade`"
-                    + " activates a new version.");
+                    + " `concordat cluster down DIR/node-I` and `concordat cluster up DIR`. If the code has a new"
+                    + " version, activate it afterwards with `concordat upgrade`.");
         }
     }
 
