@@ -23,8 +23,8 @@ public final class JgroupsLedger implements EmbeddedLedger {
     static RaftHandle start(String[] arguments, PlainMachine machine) throws Exception {
         int self = Integer.parseInt(arguments[0]);
         int basePort = Integer.parseInt(arguments[1]);
-        RaftHandle raft = JgroupsMember.join(
-                JgroupsMember.channel(self, basePort, arguments[2], null), new JgroupsMachine(machine));
+        RaftHandle raft =
+                JgroupsMember.join(JgroupsMember.channel(self, basePort, arguments[2]), new JgroupsMachine(machine));
         // The next member starts when this line is in the log.
         System.err.println("ready");
         return raft;

@@ -3,18 +3,14 @@ package io.concordat.benchmark.jgroups;
 import io.concordat.benchmark.load.Connection;
 import io.concordat.benchmark.load.LoadProcess;
 import io.concordat.benchmark.load.Loopback;
-import io.concordat.benchmark.load.SharedKey;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.net.SocketFactory;
 
-/** The client process of jgroups-raft. Arguments: the base port, and for TLS a key store. */
+/** The client process of jgroups-raft. Its argument is the base port. */
 public final class JgroupsLoad implements Connection {
     private static final int GREETING_MILLIS = 10_000;
 
@@ -25,21 +21,18 @@ public final class JgroupsLoad implements Connection {
         this.pipe = pipe;
     }
 
-    public static void main(String[] arguments) throws IOException, GeneralSecurityException {
+    public static void main(String[] arguments) throws IOException {
         int basePort = Integer.parseInt(arguments[0]);
-        SocketFactory sockets = arguments.length > 1
-                ? new SharedKey(Path.of(arguments[1])).context().getSocketFactory()
-                : SocketFactory.getDefault();
         LoadProcess.serve(() -> {
-            JgroupsLoad connection = new JgroupsLoad(new Pipe(toLeader(sockets, basePort)));
+            JgroupsLoad connection = new JgroupsLoad(new Pipe(toLeader(basePort)));
             connection.pipe.start(Pipe.REPLY, connection::replied);
             return connection;
         });
     }
 
-    private static Socket toLeader(SocketFactory sockets, int basePort) throws IOException {
+    private static Socket toLeader(int basePort) throws IOException {
         for (int member = 0; member < JgroupsMember.MEMBERS; member++) {
-            Socket socket = sockets.createSocket(Loopback.ADDRESS, JgroupsMember.clientPort(basePort, member));
+            Socket socket = new Socket(Loopback.ADDRESS, JgroupsMember.clientPort(basePort, member));
             boolean leads = false;
             try {
                 socket.setSoTimeout(GREETING_MILLIS);

@@ -3,7 +3,6 @@ package io.concordat.benchmark.jgroups;
 import io.concordat.benchmark.load.Connection;
 import io.concordat.benchmark.load.LedgerLoad;
 import io.concordat.benchmark.load.Loopback;
-import io.concordat.benchmark.load.SharedKey;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -11,12 +10,10 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import javax.net.ServerSocketFactory;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.FD_SOCK;
@@ -40,13 +37,10 @@ import org.jgroups.protocols.raft.REDIRECT;
 import org.jgroups.raft.RaftHandle;
 import org.jgroups.raft.StateMachine;
 import org.jgroups.stack.Protocol;
-import org.jgroups.util.TLS;
-import org.jgroups.util.TLSClientAuth;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One of three members of jgroups-raft with a counter, over TCP and with a synced log. Arguments: its number from 0,
- * the base port, its directory, and for TLS a key store.
+ * the base port, and its directory.
  */
 public final class JgroupsMember {
     static final int MEMBERS = 3;
@@ -61,11 +55,8 @@ public final class JgroupsMember {
     public static void main(String[] arguments) throws Exception {
         int self = Integer.parseInt(arguments[0]);
         int basePort = Integer.parseInt(arguments[1]);
-        SharedKey key = arguments.length > 3 ? new SharedKey(Path.of(arguments[3])) : null;
-        ServerSocketFactory sockets =
-                key == null ? ServerSocketFactory.getDefault() : key.context().getServerSocketFactory();
-        try (JChannel channel = channel(self, basePort, arguments[2], key);
-                ServerSocket clients = sockets.createServerSocket(clientPort(basePort, self), 128, Loopback.ADDRESS)) {
+        try (JChannel channel = channel(self, basePort, arguments[2]);
+                ServerSocket clients = new ServerSocket(clientPort(basePort, self), 128, Loopback.ADDRESS)) {
             RaftHandle raft = join(channel, new Counter());
             System.out.println("ready");
             while (true) {
@@ -89,20 +80,10 @@ public final class JgroupsMember {
         return raft;
     }
 
-    static JChannel channel(int self, int basePort, String directory, @Nullable SharedKey key) throws Exception {
+    static JChannel channel(int self, int basePort, String directory) throws Exception {
         TCP tcp = new TCP();
         tcp.setBindAddress(Loopback.ADDRESS).setBindPort(basePort + self).setPortRange(0);
         tcp.tcpNodelay(true);
-        if (key != null) {
-            tcp.tls(new TLS()
-                    .enabled(true)
-                    .setProtocols(new String[] {"TLSv1.3"})
-                    .setKeystorePath(key.file().toString())
-                    .setKeystorePassword(SharedKey.PASSWORD)
-                    .setTruststorePath(key.file().toString())
-                    .setTruststorePassword(SharedKey.PASSWORD)
-                    .setClientAuth(TLSClientAuth.NEED));
-        }
         TCPPING discovery = new TCPPING();
         discovery.setPortRange(0);
         // On a busy machine the first request can be lost. The member would then found a group of its own.

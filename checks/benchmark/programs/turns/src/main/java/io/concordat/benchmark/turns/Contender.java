@@ -8,8 +8,6 @@ enum Contender {
     DEFAULT("Concordat", Family.CONCORDAT),
     SEGMENTS("Concordat, segments", Family.CONCORDAT),
     INSECURE("Concordat, segments, --insecure", Family.CONCORDAT),
-    UNSIGNED("Concordat, signatures=false", Family.CONCORDAT),
-    UNSIGNED_SEGMENTS("Concordat, unsigned, segments", Family.CONCORDAT),
     PBFT("Concordat, PBFT", Family.CONCORDAT),
     PBFT_FIXED("Concordat, PBFT without rotation", Family.CONCORDAT),
     NO_READERS("Concordat without readers", Family.YARDSTICK),
@@ -17,7 +15,6 @@ enum Contender {
     OLD("old release", Family.YARDSTICK),
     OLD_PBFT("old release, PBFT", Family.YARDSTICK),
     JGROUPS("jgroups-raft", Family.PEER),
-    JGROUPS_TLS("jgroups-raft, TLS", Family.PEER),
     JRAFT("SOFAJRaft", Family.PEER),
     ETCD("etcd", Family.PEER),
     POSTGRES("PostgreSQL", Family.PEER),
@@ -40,9 +37,9 @@ enum Contender {
     /** How many consecutive ports it needs. Concordat gives each node ten. */
     int ports() {
         return switch (this) {
-            case DEFAULT, SEGMENTS, INSECURE, UNSIGNED, UNSIGNED_SEGMENTS, OLD -> 30;
+            case DEFAULT, SEGMENTS, INSECURE, OLD -> 30;
             case PBFT, PBFT_FIXED, OLD_PBFT -> 40;
-            case NO_READERS, HEAP, JGROUPS, JGROUPS_TLS, JRAFT, ETCD, POSTGRES, ZOOKEEPER -> 10;
+            case NO_READERS, HEAP, JGROUPS, JRAFT, ETCD, POSTGRES, ZOOKEEPER -> 10;
         };
     }
 

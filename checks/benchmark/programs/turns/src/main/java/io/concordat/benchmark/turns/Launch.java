@@ -3,7 +3,6 @@ package io.concordat.benchmark.turns;
 import io.concordat.benchmark.load.LedgerLoad;
 import io.concordat.benchmark.load.LoadProcess;
 import io.concordat.benchmark.load.Loopback;
-import io.concordat.benchmark.load.SharedKey;
 import io.concordat.benchmark.load.ShopLoad;
 import java.io.File;
 import java.io.IOException;
@@ -100,14 +99,11 @@ final class Launch {
             case DEFAULT, NO_READERS, HEAP -> concordat("program");
             case SEGMENTS -> concordat("program", segments);
             case INSECURE -> concordat("program", segments, "--insecure");
-            case UNSIGNED -> concordat("program", "--set=signatures=false");
-            case UNSIGNED_SEGMENTS -> concordat("program", segments, "--set=signatures=false");
             case PBFT -> concordat("program", "--protocol=pbft", "--nodes=4");
             case PBFT_FIXED -> concordat("program", "--protocol=pbft", "--nodes=4", NO_ROTATION);
             case OLD -> concordat("old");
             case OLD_PBFT -> concordat("old", "--protocol=pbft", "--nodes=4");
-            case JGROUPS -> jgroups(List.of());
-            case JGROUPS_TLS -> jgroups(List.of(newKey()));
+            case JGROUPS -> jgroups();
             case JRAFT -> peer("jraft", "Jraft");
             case ETCD -> etcd();
             case POSTGRES -> postgres();
@@ -118,7 +114,6 @@ final class Launch {
     private void ledgers() throws IOException, InterruptedException {
         switch (system) {
             case DEFAULT -> raftLedgers("library", suite == Suite.SNAPSHOT ? FREQUENT_SNAPSHOTS : List.of());
-            case UNSIGNED_SEGMENTS -> raftLedgers("library", List.of("signatures=false", "log.store=segments"));
             case OLD -> raftLedgers("old-library", List.of());
             case PBFT -> pbftLedgers("program", "library");
             case PBFT_FIXED -> pbftLedgers("program", "library", NO_ROTATION);
@@ -255,17 +250,17 @@ final class Launch {
         return builder;
     }
 
-    private Process jgroups(List<String> key) throws IOException, InterruptedException {
+    private Process jgroups() throws IOException, InterruptedException {
         // Members that start at the same moment may form separate groups, which merge only after some seconds.
         for (int member = 0; member < 3; member++) {
-            awaitReady(member(classPath("jgroups"), "jgroups.JgroupsMember", member, key), member);
+            awaitReady(member(classPath("jgroups"), "jgroups.JgroupsMember", member), member);
         }
-        return client(classPath("jgroups"), "jgroups.JgroupsLoad", withPort(key));
+        return client(classPath("jgroups"), "jgroups.JgroupsLoad", withPort(List.of()));
     }
 
     private Process peer(String module, String prefix) throws IOException, InterruptedException {
         for (int member = 0; member < 3; member++) {
-            member(classPath(module), module + "." + prefix + "Member", member, List.of());
+            member(classPath(module), module + "." + prefix + "Member", member);
         }
         for (int member = 0; member < 3; member++) {
             awaitReady(nodes.get(member), member);
@@ -316,10 +311,8 @@ final class Launch {
         return client(classPath("postgres"), main, withPort(List.of("password")));
     }
 
-    private Process member(String classPath, String main, int member, List<String> more) throws IOException {
-        List<String> arguments = new ArrayList<>(place(member));
-        arguments.addAll(more);
-        return node(command(java(List.of("-Xmx512m"), classPath, main), arguments), member);
+    private Process member(String classPath, String main, int member) throws IOException {
+        return node(command(java(List.of("-Xmx512m"), classPath, main), place(member)), member);
     }
 
     /** The first arguments of a peer's member: its number, the base port, and its new directory. */
@@ -383,14 +376,6 @@ final class Launch {
 
     private List<String> withPort(List<String> more) {
         return Stream.concat(Stream.of(Integer.toString(port)), more.stream()).toList();
-    }
-
-    private String newKey() throws IOException, InterruptedException {
-        String file = directory.resolve("key.p12").toString();
-        List<String> keytool = List.of(JDK.resolve("keytool").toString(), "-genkeypair", "-keystore", file);
-        List<String> key = List.of("-storepass", SharedKey.PASSWORD, "-keyalg", "EC", "-dname", "CN=benchmark");
-        finish(command(keytool, key), "keytool");
-        return file;
     }
 
     private ProcessBuilder command(List<String> program, List<String> arguments) {
