@@ -19,6 +19,8 @@ import org.HdrHistogram.Histogram;
 /** The nodes of one system, and its client process. Without a client, the nodes are programs that load themselves. */
 final class RunningSystem {
     private static final Duration LONGEST_ELECTION = Duration.ofMinutes(2);
+    private static final Duration LONGEST_AFTERWORK = Duration.ofSeconds(30);
+    private static final Duration REST_SAMPLE = Duration.ofMillis(300);
 
     final Contender system;
 
@@ -101,7 +103,7 @@ final class RunningSystem {
         for (Loader loader : active) {
             List<String> measured = loader.await("measured");
             seconds += Long.parseLong(measured.get(0)) / 1e9 / active.size();
-            // Each process reports the figure of the whole system.
+            // Each process reports the count of the whole system.
             delivered = Long.parseLong(measured.get(1));
         }
         nodesCpu += cpuNanos(nodes);
@@ -116,6 +118,9 @@ final class RunningSystem {
         }
         others += othersCpu.getAsLong();
         long available = (System.nanoTime() - began) * Runtime.getRuntime().availableProcessors();
+        if (plan.suite().writesLargeSnapshots()) {
+            nodesCpu += awaitRest();
+        }
         // Two nodes of three would go on, with less work.
         if (!nodes.stream().allMatch(Process::isAlive)) {
             throw new IOException("a node of " + system.label + " has ended");
@@ -137,6 +142,25 @@ final class RunningSystem {
                 .put("otherLoadPercent", 100.0 * others / available);
     }
 
+    /**
+     * Waits until the nodes use less than a third of a core, so that a snapshot does not slow the next system's turn.
+     * Returns the nanoseconds of CPU that they have used until then.
+     */
+    private long awaitRest() throws InterruptedException {
+        long began = System.nanoTime();
+        long afterwork = 0;
+        while (System.nanoTime() - began < LONGEST_AFTERWORK.toNanos()) {
+            long used = -cpuNanos(nodes);
+            TimeUnit.NANOSECONDS.sleep(REST_SAMPLE.toNanos());
+            used += cpuNanos(nodes);
+            if (used < REST_SAMPLE.toNanos() / 3) {
+                break;
+            }
+            afterwork += used;
+        }
+        return afterwork;
+    }
+
     /** Waits for the relay and the replicas, which must not work in another system's turn. Returns all transfers. */
     private Tally catchUp() throws IOException {
         Tally answered = Tally.NONE;
@@ -155,7 +179,7 @@ final class RunningSystem {
         leader.order("audit " + answered.words());
         List<String> differences = leader.await("audited");
         if (!differences.isEmpty()) {
-            throw new IOException("its figures are void, because the audit failed: " + String.join(" ", differences));
+            throw new IOException("its results are void, because the audit failed: " + String.join(" ", differences));
         }
         return answered.transfers();
     }

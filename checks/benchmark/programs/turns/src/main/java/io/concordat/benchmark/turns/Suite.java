@@ -29,4 +29,9 @@ enum Suite {
     static Suite ofOption(String option) {
         return valueOf(option.toUpperCase(Locale.ROOT));
     }
+
+    /** Whether a snapshot that has begun in a turn may go on for seconds after it. */
+    boolean writesLargeSnapshots() {
+        return this == QUEUE || this == ORDERS || this == DOCUMENTS;
+    }
 }
