@@ -19,7 +19,7 @@ import org.HdrHistogram.Histogram;
 /** The nodes of one system, and its client process. Without a client, the nodes are programs that load themselves. */
 final class RunningSystem {
     private static final Duration LONGEST_ELECTION = Duration.ofMinutes(2);
-    private static final Duration LONGEST_AFTERWORK = Duration.ofSeconds(30);
+    private static final Duration LONGEST_WAIT_FOR_REST = Duration.ofSeconds(30);
     private static final Duration REST_SAMPLE = Duration.ofMillis(300);
 
     final Contender system;
@@ -148,17 +148,17 @@ final class RunningSystem {
      */
     private long awaitRest() throws InterruptedException {
         long began = System.nanoTime();
-        long afterwork = 0;
-        while (System.nanoTime() - began < LONGEST_AFTERWORK.toNanos()) {
+        long total = 0;
+        while (System.nanoTime() - began < LONGEST_WAIT_FOR_REST.toNanos()) {
             long used = -cpuNanos(nodes);
             TimeUnit.NANOSECONDS.sleep(REST_SAMPLE.toNanos());
             used += cpuNanos(nodes);
             if (used < REST_SAMPLE.toNanos() / 3) {
                 break;
             }
-            afterwork += used;
+            total += used;
         }
-        return afterwork;
+        return total;
     }
 
     /** Waits for the relay and the replicas, which must not work in another system's turn. Returns all transfers. */
